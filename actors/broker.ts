@@ -7,45 +7,45 @@ import { lookup } from 'node:dns';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MessagePort } from 'node:worker_threads';
-import { must } from '../src/base/errors/assert.js';
-import type { Broker } from '../src/kafka/broker/broker.js';
-import { ControlledBroker } from '../src/kafka/broker/control/controlled-broker.js';
+import { must } from '../src/base/errors/assert.ts';
+import type { Broker } from '../src/kafka/broker/broker.ts';
+import { ControlledBroker } from '../src/kafka/broker/control/controlled-broker.ts';
 import type {
   BrokerControl,
   BrokerCounts,
   BrokerQueries,
   Listener,
-} from '../src/kafka/broker/control/host-messages.js';
-import type { FaultReply } from '../src/kafka/broker/faults/fault-messages.js';
-import { ExceptionGuard } from '../src/kafka/broker/connection/exception-guard.js';
-import { ServedConnection, type Transport } from '../src/kafka/broker/connection/served-connection.js';
-import { boundTo, cannotListen, type Endpoint } from '../src/kafka/broker/endpoints.js';
-import { SyncFailed } from '../src/kafka/broker/log/flushing.js';
-import { flatten, unflatten, type FlatMessage } from '../src/kafka/broker/replication/flat-messages.js';
-import type { PeerMessage } from '../src/kafka/broker/replication/peer-messages.js';
-import { SaslUsers, verifiedUsersOf } from '../src/kafka/broker/security/sasl-users.js';
-import type { ClientTls } from '../src/base/platform/http-client.js';
-import { findScramKeys } from '../src/kafka/broker/security/scram-credentials.js';
-import { lockKeeper } from '../src/consensus/storage/lock-file.js';
-import { createNodeDisk, spaceOfDisk } from '../src/consensus/storage/node-disk.js';
-import { createSharedDisk } from '../src/consensus/storage/shared-disk.js';
-import { ClusterError } from '../src/base/errors/errors.js';
-import type { ScramMechanism } from '../src/kafka/protocol/scram-proof.js';
-import { buffersToMove } from '../src/consensus/ports/messages.js';
-import { agedSince } from '../src/metadata/ages.js';
-import { ThreadMeter } from '../src/consensus/metrics/thread-meter.js';
-import { createRandom } from '../src/base/random/random.js';
-import { createDeadlines } from '../src/runtime/deadlines.js';
-import type { NodePorts } from '../src/consensus/ports/messages.js';
-import { serveExchanges } from '../src/kafka/client/exchange-ports.js';
-import { freeMemory } from '../src/runtime/free-memory.js';
-import { serveActor, type ActorContext } from '../src/runtime/serve.js';
-import { certificateOf, readChunks, SocketServer, writeChunks } from '../src/runtime/socket-server.js';
-import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
-import type { StoreResult } from '../src/metadata/store/broker-calls.js';
-import { BrokerStore } from '../src/metadata/store/broker-store.js';
-import { OffsetVersions } from '../src/metadata/groups/offset-versions.js';
-import type { KafkaActors } from '../src/cluster/kafka/hosts/kafka-actors.js';
+} from '../src/kafka/broker/control/host-messages.ts';
+import type { FaultReply } from '../src/kafka/broker/faults/fault-messages.ts';
+import { ExceptionGuard } from '../src/kafka/broker/connection/exception-guard.ts';
+import { ServedConnection, type Transport } from '../src/kafka/broker/connection/served-connection.ts';
+import { boundTo, cannotListen, type Endpoint } from '../src/kafka/broker/endpoints.ts';
+import { SyncFailed } from '../src/kafka/broker/log/flushing.ts';
+import { flatten, unflatten, type FlatMessage } from '../src/kafka/broker/replication/flat-messages.ts';
+import type { PeerMessage } from '../src/kafka/broker/replication/peer-messages.ts';
+import { SaslUsers, verifiedUsersOf } from '../src/kafka/broker/security/sasl-users.ts';
+import type { ClientTls } from '../src/base/platform/http-client.ts';
+import { findScramKeys } from '../src/kafka/broker/security/scram-credentials.ts';
+import { lockKeeper } from '../src/consensus/storage/lock-file.ts';
+import { createNodeDisk, spaceOfDisk } from '../src/consensus/storage/node-disk.ts';
+import { createSharedDisk } from '../src/consensus/storage/shared-disk.ts';
+import { ClusterError } from '../src/base/errors/errors.ts';
+import type { ScramMechanism } from '../src/kafka/protocol/scram-proof.ts';
+import { buffersToMove } from '../src/consensus/ports/messages.ts';
+import { agedSince } from '../src/metadata/ages.ts';
+import { ThreadMeter } from '../src/consensus/metrics/thread-meter.ts';
+import { createRandom } from '../src/base/random/random.ts';
+import { createDeadlines } from '../src/runtime/deadlines.ts';
+import type { NodePorts } from '../src/consensus/ports/messages.ts';
+import { serveExchanges } from '../src/kafka/client/exchange-ports.ts';
+import { freeMemory } from '../src/runtime/free-memory.ts';
+import { serveActor, type ActorContext } from '../src/runtime/serve.ts';
+import { certificateOf, readChunks, SocketServer, writeChunks } from '../src/runtime/socket-server.ts';
+import type { ActorOutcome, ActorTask } from '../src/runtime/task.ts';
+import type { StoreResult } from '../src/metadata/store/broker-calls.ts';
+import { BrokerStore } from '../src/metadata/store/broker-store.ts';
+import { OffsetVersions } from '../src/metadata/groups/offset-versions.ts';
+import type { KafkaActors } from '../src/cluster/kafka/hosts/kafka-actors.ts';
 
 const SALT_BYTES = 16;
 /** The pause after a turn that threw. */
@@ -57,7 +57,7 @@ interface PeerPort {
   readonly delayMs: number;
 }
 
-export { countOpenFiles } from '../src/consensus/storage/node-disk.js';
+export { countOpenFiles } from '../src/consensus/storage/node-disk.ts';
 
 export default function broker(task: ActorTask<KafkaActors['broker']>): Promise<ActorOutcome> {
   return serveActor(task, async (context) => {
@@ -157,7 +157,7 @@ class BrokerActor implements BrokerControl {
       agedSince: (unixMs: number) => agedSince(this.#broker.image, unixMs),
       sleep: (ms: number) => sleep(ms),
       readKeys: async (url: URL, client: ClientTls) =>
-        (await import('../src/base/platform/read-url.js')).readUrl(url, client),
+        (await import('../src/base/platform/read-url.ts')).readUrl(url, client),
       findKeys: (...names: readonly [string, ScramMechanism]) => findScramKeys(this.#broker.image, ...names),
     };
     const users = sasl === null ? null : new SaslUsers(sasl, sources);

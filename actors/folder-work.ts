@@ -1,11 +1,11 @@
 /** The thread that makes, fills or deletes the folder of a node or a broker, so that the host waits for no disk. */
-import { ClusterError, toErrorValue } from '../src/base/errors/errors.js';
-import type { FolderWorkActor, Outcome } from '../src/cluster/hosts/cluster-actors.js';
-import { NodeFolders, type ClusterPlace } from '../src/consensus/storage/node-folders.js';
-import { createNodeDisk } from '../src/consensus/storage/node-disk.js';
-import { wipeLogs } from '../src/kafka/broker/log/checkpoints.js';
-import { serveActor } from '../src/runtime/serve.js';
-import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
+import { ClusterError, toErrorValue } from '../src/base/errors/errors.ts';
+import type { FolderWorkActor, Outcome } from '../src/cluster/hosts/cluster-actors.ts';
+import { NodeFolders, type ClusterPlace } from '../src/consensus/storage/node-folders.ts';
+import { createNodeDisk } from '../src/consensus/storage/node-disk.ts';
+import { wipeLogs } from '../src/kafka/broker/log/checkpoints.ts';
+import { serveActor } from '../src/runtime/serve.ts';
+import type { ActorOutcome, ActorTask } from '../src/runtime/task.ts';
 
 export default function folderWork(task: ActorTask<FolderWorkActor>): Promise<ActorOutcome> {
   return serveActor(task, ({ config: lock, warn }) => {

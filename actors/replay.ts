@@ -1,11 +1,11 @@
 /** The shell of both actors that replay a stored log. The host ends the thread once it has the result. */
-import { loadUserMachine } from '../src/consensus/state-machine/load-user-machine.js';
-import { wrapGlobals } from '../src/definitions/entry-globals.js';
-import type { ReplayActor, ReplayConfig, ReplayMessage } from '../src/offline/replay-thread.js';
-import type { OwnMachine, ReplayOptions } from '../src/offline/stored-state.js';
-import { serveActor } from '../src/runtime/serve.js';
-import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
-import { importUserModule } from '../src/runtime/user-module.js';
+import { loadUserMachine } from '../src/consensus/state-machine/load-user-machine.ts';
+import { wrapGlobals } from '../src/definitions/entry-globals.ts';
+import type { ReplayActor, ReplayConfig, ReplayMessage } from '../src/offline/replay-thread.ts';
+import type { OwnMachine, ReplayOptions } from '../src/offline/stored-state.ts';
+import { serveActor } from '../src/runtime/serve.ts';
+import type { ActorOutcome, ActorTask } from '../src/runtime/task.ts';
+import { importUserModule } from '../src/runtime/user-module.ts';
 
 const PROGRESS_INTERVAL_MS = 100;
 

@@ -6,23 +6,23 @@ import { setMaxListeners } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { setTimeout } from 'node:timers/promises';
 import type { MessagePort } from 'node:worker_threads';
-import { listen, type Listening } from '../src/base/platform/listen.js';
-import { RegistryError } from '../src/kafka/registry/errors.js';
+import { listen, type Listening } from '../src/base/platform/listen.ts';
+import { RegistryError } from '../src/kafka/registry/errors.ts';
 import {
   isSelected,
   LOOKUPS,
   takeFault,
   type RegistryCall,
   type RegistryDisturbance,
-} from '../src/kafka/registry/faults.js';
-import type { RegistryConfig, RegistryControl, RegistryNotice } from '../src/kafka/registry/host-messages.js';
-import { serveRequest, type HttpOptions } from '../src/kafka/registry/http.js';
-import type { Change, Fields } from '../src/kafka/registry/records.js';
-import { Registry } from '../src/kafka/registry/registry.js';
-import { ExchangePorts } from '../src/kafka/client/exchange-ports.js';
-import { serveActor, type ActorContext } from '../src/runtime/serve.js';
-import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
-import type { KafkaActors } from '../src/cluster/kafka/hosts/kafka-actors.js';
+} from '../src/kafka/registry/faults.ts';
+import type { RegistryConfig, RegistryControl, RegistryNotice } from '../src/kafka/registry/host-messages.ts';
+import { serveRequest, type HttpOptions } from '../src/kafka/registry/http.ts';
+import type { Change, Fields } from '../src/kafka/registry/records.ts';
+import { Registry } from '../src/kafka/registry/registry.ts';
+import { ExchangePorts } from '../src/kafka/client/exchange-ports.ts';
+import { serveActor, type ActorContext } from '../src/runtime/serve.ts';
+import type { ActorOutcome, ActorTask } from '../src/runtime/task.ts';
+import type { KafkaActors } from '../src/cluster/kafka/hosts/kafka-actors.ts';
 
 /** Longer than clients keep an idle connection, so that none sends a request into one that is closing. */
 const KEEP_ALIVE_MS = 600_000;

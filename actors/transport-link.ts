@@ -4,8 +4,8 @@
  * connections or messages.
  */
 import type { MessagePort } from 'node:worker_threads';
-import { flatten, unflatten, type FlatFrame } from '../src/consensus/transport/flat-frames.js';
-import { createLink, directionsOf, nextWakeUp, report, takePosts } from '../src/consensus/transport/link-state.js';
+import { flatten, unflatten, type FlatFrame } from '../src/consensus/transport/flat-frames.ts';
+import { createLink, directionsOf, nextWakeUp, report, takePosts } from '../src/consensus/transport/link-state.ts';
 import {
   attach,
   cut,
@@ -15,14 +15,14 @@ import {
   setFaults,
   setRegionDelay,
   wake,
-} from '../src/consensus/transport/link.js';
-import type { Hello, LinkFaultSettings, LinkReport, NodeToLink } from '../src/consensus/transport/messages.js';
-import { bytesIn } from '../src/consensus/transport/packing.js';
-import { buffersToMove, type TransportLinkControl } from '../src/consensus/ports/messages.js';
-import { ThreadMeter } from '../src/consensus/metrics/thread-meter.js';
-import { serveActor, type ActorContext } from '../src/runtime/serve.js';
-import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
-import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';
+} from '../src/consensus/transport/link.ts';
+import type { Hello, LinkFaultSettings, LinkReport, NodeToLink } from '../src/consensus/transport/messages.ts';
+import { bytesIn } from '../src/consensus/transport/packing.ts';
+import { buffersToMove, type TransportLinkControl } from '../src/consensus/ports/messages.ts';
+import { ThreadMeter } from '../src/consensus/metrics/thread-meter.ts';
+import { serveActor, type ActorContext } from '../src/runtime/serve.ts';
+import type { ActorOutcome, ActorTask } from '../src/runtime/task.ts';
+import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.ts';
 
 export default function transportLink(task: ActorTask<ClusterActors['transport-link']>): Promise<ActorOutcome> {
   return serveActor(task, (context) => new TransportLink(context));

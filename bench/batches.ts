@@ -4,12 +4,12 @@
  * applied entries.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Cluster, ClusterStatus } from '../src/index.js';
-import { must } from '../src/base/errors/assert.js';
-import { runClosedLoop } from './load/closed-loop.js';
-import { median, quantile, type Figure } from './report/figure.js';
-import { contender, countText, warmUp } from './load/in-turns.js';
-import { opaqueEntry, startOpaqueCluster } from './load/opaque-entries.js';
+import type { Cluster, ClusterStatus } from '../src/index.ts';
+import { must } from '../src/base/errors/assert.ts';
+import { runClosedLoop } from './load/closed-loop.ts';
+import { median, quantile, type Figure } from './report/figure.ts';
+import { contender, countText, warmUp } from './load/in-turns.ts';
+import { opaqueEntry, startOpaqueCluster } from './load/opaque-entries.ts';
 
 const sampleEveryMs = 10;
 

@@ -3,8 +3,8 @@
  * in memory, alternating with the bare-thread baseline (`floor.ts`) under the same loop. The benchmark `operations`
  * measures what a state machine adds.
  */
-import type { Figure } from './report/figure.js';
-import { startFloor } from './floor.js';
+import type { Figure } from './report/figure.ts';
+import { startFloor } from './floor.ts';
 import {
   contender,
   countText,
@@ -15,8 +15,8 @@ import {
   ratios,
   shareFigure,
   type Turns,
-} from './load/in-turns.js';
-import { opaqueEntry, startOpaqueCluster } from './load/opaque-entries.js';
+} from './load/in-turns.ts';
+import { opaqueEntry, startOpaqueCluster } from './load/opaque-entries.ts';
 
 /** Goals: the latency as a multiple of the bare-thread baseline's, and the throughput in percent of it. */
 const goals = { latencyRatio: 3.5, throughputPercent: 21 };

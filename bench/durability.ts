@@ -3,12 +3,12 @@
  * batch before they acknowledge it, and one that leaves the syncing to the system. Also measured: the cost of one sync
  * on that disk, and the bytes that reach the disks for each byte of an operation.
  */
-import { startCluster, type Cluster } from '../src/index.js';
-import { runClosedLoop, type LoopResult } from './load/closed-loop.js';
-import { checkSyncsReachDisk, diskBytesWritten, measureSyncUs, withDataDir } from './load/data-dir.js';
-import { median, type Figure } from './report/figure.js';
-import { contender, countText, inTurns, medianFigure, rateFigure, shareFigure, type Turns } from './load/in-turns.js';
-import { leaderChanges, registerBrokers, type LeaderChanges } from './load/leader-changes.js';
+import { startCluster, type Cluster } from '../src/index.ts';
+import { runClosedLoop, type LoopResult } from './load/closed-loop.ts';
+import { checkSyncsReachDisk, diskBytesWritten, measureSyncUs, withDataDir } from './load/data-dir.ts';
+import { median, type Figure } from './report/figure.ts';
+import { contender, countText, inTurns, medianFigure, rateFigure, shareFigure, type Turns } from './load/in-turns.ts';
+import { leaderChanges, registerBrokers, type LeaderChanges } from './load/leader-changes.ts';
 
 type Mode = 'memory' | 'os' | 'fsync';
 type ModeResults = Record<Mode, LoopResult[]>;

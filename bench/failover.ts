@@ -4,11 +4,11 @@
  * taken effect. Between rounds the cluster is made whole again, so that each loss is the only one.
  */
 import { setTimeout } from 'node:timers/promises';
-import { startCluster } from '../src/index.js';
-import type { Cluster, MetadataStore } from '../src/index.js';
-import { median, quantile, quantity } from './report/figure.js';
-import type { Figure } from './report/figure.js';
-import { firstKillFigures, timeFirstKill } from './first-kill.js';
+import { startCluster } from '../src/index.ts';
+import type { Cluster, MetadataStore } from '../src/index.ts';
+import { median, quantile, quantity } from './report/figure.ts';
+import type { Figure } from './report/figure.ts';
+import { firstKillFigures, timeFirstKill } from './first-kill.ts';
 
 const defaultWriters = 16;
 export const defaultElectionTimeoutMs = 300;

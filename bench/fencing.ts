@@ -3,10 +3,10 @@
  * 100,000 partitions and holds 30,000 replicas is fenced, returns, and gets its leaderships back in passes of 1,000.
  * The same fence is then timed among twice as many partitions, while the broker holds no more of them.
  */
-import { balanceLeaders } from '../src/metadata/controller/elections.js';
-import { createMetadataMachine, type MetadataMachine } from '../src/metadata/metadata-state-machine.js';
-import { cpuTimeNs } from './load/cpu-time.js';
-import { median, type Figure } from './report/figure.js';
+import { balanceLeaders } from '../src/metadata/controller/elections.ts';
+import { createMetadataMachine, type MetadataMachine } from '../src/metadata/metadata-state-machine.ts';
+import { cpuTimeNs } from './load/cpu-time.ts';
+import { median, type Figure } from './report/figure.ts';
 
 const FENCED = 1;
 const LEADERSHIPS = 10_000;

@@ -2,9 +2,9 @@
  * A process that starts a cluster, kills one victim, and prints how many milliseconds the failover took.
  * `first-kill.ts` starts it; it is not a benchmark itself.
  */
-import { leaderKilled, loseLeaders } from './failover.js';
-import type { Victim } from './first-kill.js';
-import { killFirstBroker } from './kafka/failover.js';
+import { leaderKilled, loseLeaders } from './failover.ts';
+import type { Victim } from './first-kill.ts';
+import { killFirstBroker } from './kafka/failover.ts';
 
 const victim = JSON.parse(process.argv[2] ?? '') as Victim;
 const gapMs =

@@ -5,7 +5,7 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { median, type Figure } from './report/figure.js';
+import { median, type Figure } from './report/figure.ts';
 
 const GOAL_TIMES_LATER = 6;
 const PROCESS_TIMEOUT_MS = 60_000;

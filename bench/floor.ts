@@ -6,11 +6,11 @@
 import { once } from 'node:events';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import type { MessagePort } from 'node:worker_threads';
-import { runClosedLoop } from './load/closed-loop.js';
-import type { Figure } from './report/figure.js';
-import { pack } from './floor-worker.js';
-import type { Answers, FloorRole, Proposal } from './floor-worker.js';
-import { countText, inTurns, rateFigure, type Contender } from './load/in-turns.js';
+import { runClosedLoop } from './load/closed-loop.ts';
+import type { Figure } from './report/figure.ts';
+import { pack } from './floor-worker.ts';
+import type { Answers, FloorRole, Proposal } from './floor-worker.ts';
+import { countText, inTurns, rateFigure, type Contender } from './load/in-turns.ts';
 
 const operation = Buffer.from(
   JSON.stringify({

@@ -4,8 +4,8 @@
  * benchmark itself.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startCluster } from '../src/index.js';
-import { startFloor } from './floor.js';
+import { startCluster } from '../src/index.ts';
+import { startFloor } from './floor.ts';
 
 const settleMs = 1000;
 const writes = 1000;

@@ -1,15 +1,15 @@
 /** `conclave/bench`: the harness of `conclave bench`, for scripts. */
 /// <reference types="node" preserve="true" />
-export { benchmark } from './harness/benchmark.js';
-export { compare, formatTable, type CompareOptions, type RowComparison } from './harness/comparison-report.js';
-export type { Change } from './report/compare.js';
-export { formatCsv } from './harness/csv.js';
-export { drawCurves } from './harness/curves.js';
-export { formatProfile, type ActorProfile } from './harness/profile.js';
-export { drawLatencyChart } from './harness/report.js';
-export { storeLoads } from './harness/store-loads.js';
-export { drawChart } from './harness/throughput-chart.js';
-export { drawTimeline } from './harness/timeline-chart.js';
+export { benchmark } from './harness/benchmark.ts';
+export { compare, formatTable, type CompareOptions, type RowComparison } from './harness/comparison-report.ts';
+export type { Change } from './report/compare.ts';
+export { formatCsv } from './harness/csv.ts';
+export { drawCurves } from './harness/curves.ts';
+export { formatProfile, type ActorProfile } from './harness/profile.ts';
+export { drawLatencyChart } from './harness/report.ts';
+export { storeLoads } from './harness/store-loads.ts';
+export { drawChart } from './harness/throughput-chart.ts';
+export { drawTimeline } from './harness/timeline-chart.ts';
 export type {
   BenchmarkOptions,
   BenchmarkResult,
@@ -21,8 +21,8 @@ export type {
   Measurement,
   Throughput,
   TimelineEvent,
-} from './harness/types.js';
-export type { ErrorCount } from './load/error-counts.js';
-export type { Latency } from './load/latency.js';
-export type { TimelinePoint } from './load/timeline.js';
-export type { WarmUpProgress } from './load/warm-up.js';
+} from './harness/types.ts';
+export type { ErrorCount } from './load/error-counts.ts';
+export type { Latency } from './load/latency.ts';
+export type { TimelinePoint } from './load/timeline.ts';
+export type { WarmUpProgress } from './load/warm-up.ts';

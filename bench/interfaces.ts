@@ -5,14 +5,14 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { packageVersion } from '../src/base/versions/package-version.js';
-import { startCluster, type Cluster } from '../src/index.js';
-import type { Servable } from '../src/service/served.js';
-import { startService } from '../src/service/service.js';
-import { runClosedLoop } from './load/closed-loop.js';
-import jobs, { jobsMachine } from './load/jobs-machine.js';
-import { leaderChanges, registerBrokers } from './load/leader-changes.js';
-import { median, quantity, type Figure } from './report/figure.js';
+import { packageVersion } from '../src/base/versions/package-version.ts';
+import { startCluster, type Cluster } from '../src/index.ts';
+import type { Servable } from '../src/service/served.ts';
+import { startService } from '../src/service/service.ts';
+import { runClosedLoop } from './load/closed-loop.ts';
+import jobs, { jobsMachine } from './load/jobs-machine.ts';
+import { leaderChanges, registerBrokers } from './load/leader-changes.ts';
+import { median, quantity, type Figure } from './report/figure.ts';
 
 const COMMAND = fileURLToPath(new URL('../src/cli/main.js', import.meta.url));
 const INTERFACES = ['library', 'HTTP', 'command'] as const;

@@ -5,13 +5,13 @@
  * the growth of the process's resident memory over that of the empty cluster, for each partition of each node. A quick
  * run uses a tenth of the partitions.
  */
-import { must } from '../src/base/errors/assert.js';
-import { startCluster, type Cluster, type ClusterOptions } from '../src/index.js';
-import { runClosedLoop } from './load/closed-loop.js';
-import { withDataDir } from './load/data-dir.js';
-import type { Figure } from './report/figure.js';
-import { scatteredChanges, topicNames, topicShape } from './load/filled-machine.js';
-import { registerBrokers } from './load/leader-changes.js';
+import { must } from '../src/base/errors/assert.ts';
+import { startCluster, type Cluster, type ClusterOptions } from '../src/index.ts';
+import { runClosedLoop } from './load/closed-loop.ts';
+import { withDataDir } from './load/data-dir.ts';
+import type { Figure } from './report/figure.ts';
+import { scatteredChanges, topicNames, topicShape } from './load/filled-machine.ts';
+import { registerBrokers } from './load/leader-changes.ts';
 
 const nodes = 3;
 const timeoutMs = 120_000;

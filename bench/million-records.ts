@@ -2,10 +2,10 @@
  * Can a definition hold a million records? Three nodes with a data folder and default options are filled. Clients then
  * update scattered records while every node takes a snapshot, and the cluster is stopped and started again.
  */
-import { startCluster, type Cluster } from '../src/index.js';
-import { withDataDir } from './load/data-dir.js';
-import jobs, { jobsMachine } from './load/jobs-machine.js';
-import { quantity, type Figure } from './report/figure.js';
+import { startCluster, type Cluster } from '../src/index.ts';
+import { withDataDir } from './load/data-dir.ts';
+import jobs, { jobsMachine } from './load/jobs-machine.ts';
+import { quantity, type Figure } from './report/figure.ts';
 
 const RECORDS_A_COMMAND = 1_000;
 const CLIENTS = 64;

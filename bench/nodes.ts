@@ -2,11 +2,11 @@
  * What does each further node cost? Opaque entries in memory on clusters of one, three, five and seven nodes, measured
  * one after another.
  */
-import { benchmark } from './harness/benchmark.js';
-import type { Load } from './harness/types.js';
-import { countText, levelOf } from './load/in-turns.js';
-import { noOpMachine, opaqueEntry } from './load/opaque-entries.js';
-import { median, quantity, type Figure } from './report/figure.js';
+import { benchmark } from './harness/benchmark.ts';
+import type { Load } from './harness/types.ts';
+import { countText, levelOf } from './load/in-turns.ts';
+import { noOpMachine, opaqueEntry } from './load/opaque-entries.ts';
+import { median, quantity, type Figure } from './report/figure.ts';
 
 const load: Load = {
   name: 'writes of 128 bytes',

@@ -2,11 +2,11 @@
  * How long does a write take when the load does not wait for responses? Leader changes that arrive at a fixed rate, in
  * memory; each latency counts from the intended arrival.
  */
-import { benchmark } from './harness/benchmark.js';
-import { changingLeaders } from './harness/store-loads.js';
-import { levelOf } from './load/in-turns.js';
-import { latencyText } from './load/latency.js';
-import type { Figure } from './report/figure.js';
+import { benchmark } from './harness/benchmark.ts';
+import { changingLeaders } from './harness/store-loads.ts';
+import { levelOf } from './load/in-turns.ts';
+import { latencyText } from './load/latency.ts';
+import type { Figure } from './report/figure.ts';
 
 export async function measureOpenLoop({ quick }: { readonly quick: boolean }): Promise<Figure[]> {
   // The highest rate comes first, since it warms the code up soonest.

@@ -3,11 +3,11 @@
  * of writes on a cluster with many topics, beside the floor under the same loop, turn by turn; then topics created, and
  * reads, linearizable and local.
  */
-import { startCluster, type MetadataStore } from '../src/index.js';
-import { benchmark } from './harness/benchmark.js';
-import { storeLoads } from './harness/store-loads.js';
-import type { Figure } from './report/figure.js';
-import { startFloor } from './floor.js';
+import { startCluster, type MetadataStore } from '../src/index.ts';
+import { benchmark } from './harness/benchmark.ts';
+import { storeLoads } from './harness/store-loads.ts';
+import type { Figure } from './report/figure.ts';
+import { startFloor } from './floor.ts';
 import {
   contender,
   countText,
@@ -17,9 +17,9 @@ import {
   shareFigure,
   type Contender,
   type Turns,
-} from './load/in-turns.js';
-import { leaderChanges, registerBrokers } from './load/leader-changes.js';
-import { MIX, mixedWrites } from './load/mixed-writes.js';
+} from './load/in-turns.ts';
+import { leaderChanges, registerBrokers } from './load/leader-changes.ts';
+import { MIX, mixedWrites } from './load/mixed-writes.ts';
 
 const size = { topics: 100, partitionsEach: 100 };
 /** Goal: in percent of the bare-thread baseline's rate, for 256 clients. */

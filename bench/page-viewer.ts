@@ -4,7 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
-import { must } from '../src/base/errors/assert.js';
+import { must } from '../src/base/errors/assert.ts';
 
 export type ToViewer = 'open' | 'close';
 /** Bytes of the stream since it was opened. Posted with the first bytes, and at the end. */

@@ -5,12 +5,12 @@
  */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { startCluster } from '../src/index.js';
-import { startService } from '../src/service/service.js';
-import type { Figure } from './report/figure.js';
-import { contender, countText, inTurns, rateFigure, shareFigure, type Contender, type Turns } from './load/in-turns.js';
-import { leaderChanges, registerBrokers } from './load/leader-changes.js';
-import type { FromViewer, ToViewer } from './page-viewer.js';
+import { startCluster } from '../src/index.ts';
+import { startService } from '../src/service/service.ts';
+import type { Figure } from './report/figure.ts';
+import { contender, countText, inTurns, rateFigure, shareFigure, type Contender, type Turns } from './load/in-turns.ts';
+import { leaderChanges, registerBrokers } from './load/leader-changes.ts';
+import type { FromViewer, ToViewer } from './page-viewer.ts';
 
 const size = { topics: 100, partitionsEach: 100 };
 const clients = 256;

@@ -1,37 +1,37 @@
 /**
  * All benchmarks ("questions" on the command line), in the order in which they run, and how long each usually takes.
  */
-import { measureBatches } from './batches.js';
-import { measureClients } from './clients.js';
-import { measureDurability } from './durability.js';
-import { measureFailover } from './failover.js';
-import { measureFencing } from './fencing.js';
-import type { Figure } from './report/figure.js';
-import { measureFloor } from './floor.js';
-import { measureInterfaces } from './interfaces.js';
-import { measureCycle } from './kafka/cycle.js';
-import { measureBrokerFailover } from './kafka/failover.js';
-import { measureFreshStart } from './kafka/fresh-start.js';
-import { measureKafka } from './kafka/question.js';
-import { measureKafkaRanges } from './kafka/ranges.js';
-import { measureWarmKafka } from './kafka/warm.js';
-import { measureNodes } from './nodes.js';
-import { measureOpenLoop } from './open-loop.js';
-import { measureOperations } from './operations.js';
-import { measureEtcd } from './peers/etcd.js';
-import { measureMillionPartitions } from './million-partitions.js';
-import { measureMillionRecords } from './million-records.js';
-import { measureStoreInEtcd } from './peers/store-in-etcd.js';
-import { measurePage } from './page.js';
-import { measureRaftLibraries } from './peers/raft-libraries.js';
-import { measureRecovery } from './recovery.js';
-import { UsageError, type Settings } from './settings.js';
-import { measureSnapshot } from './snapshot.js';
-import { measureStart } from './start.js';
-import { measureStateMachine } from './state-machine.js';
-import { measureStateSize } from './state-size.js';
-import { measureView } from './view.js';
-import { measureWatch } from './watch.js';
+import { measureBatches } from './batches.ts';
+import { measureClients } from './clients.ts';
+import { measureDurability } from './durability.ts';
+import { measureFailover } from './failover.ts';
+import { measureFencing } from './fencing.ts';
+import type { Figure } from './report/figure.ts';
+import { measureFloor } from './floor.ts';
+import { measureInterfaces } from './interfaces.ts';
+import { measureCycle } from './kafka/cycle.ts';
+import { measureBrokerFailover } from './kafka/failover.ts';
+import { measureFreshStart } from './kafka/fresh-start.ts';
+import { measureKafka } from './kafka/question.ts';
+import { measureKafkaRanges } from './kafka/ranges.ts';
+import { measureWarmKafka } from './kafka/warm.ts';
+import { measureNodes } from './nodes.ts';
+import { measureOpenLoop } from './open-loop.ts';
+import { measureOperations } from './operations.ts';
+import { measureEtcd } from './peers/etcd.ts';
+import { measureMillionPartitions } from './million-partitions.ts';
+import { measureMillionRecords } from './million-records.ts';
+import { measureStoreInEtcd } from './peers/store-in-etcd.ts';
+import { measurePage } from './page.ts';
+import { measureRaftLibraries } from './peers/raft-libraries.ts';
+import { measureRecovery } from './recovery.ts';
+import { UsageError, type Settings } from './settings.ts';
+import { measureSnapshot } from './snapshot.ts';
+import { measureStart } from './start.ts';
+import { measureStateMachine } from './state-machine.ts';
+import { measureStateSize } from './state-size.ts';
+import { measureView } from './view.ts';
+import { measureWatch } from './watch.ts';
 
 const OPTIONAL_FLAGS = {
   charts: '--charts',

@@ -3,19 +3,19 @@
  * newest snapshot, and the entries after it, which are applied. Beside it stand `JSON.parse` of the snapshot's own
  * bytes, and the start of the whole cluster on these files.
  */
-import { startCluster } from '../src/index.js';
-import { createMetadataMachine } from '../src/metadata/metadata-state-machine.js';
-import type { EntryRun } from '../src/consensus/raft/entries.js';
-import { lastIndexOf, sliceRun } from '../src/consensus/raft/entries.js';
-import { createReplicatedState } from '../src/consensus/state-machine/exactly-once.js';
-import { must } from '../src/base/errors/assert.js';
-import { openFileSnapshots } from '../src/consensus/storage/file-snapshots.js';
-import { openLogFiles } from '../src/consensus/storage/log-files.js';
-import { nodeFolder, readIdentity, readClusterFile } from '../src/consensus/storage/data-folder.js';
-import { createNodeDisk } from '../src/consensus/storage/node-disk.js';
-import { withDataDir } from './load/data-dir.js';
-import { median, quantity, type Figure } from './report/figure.js';
-import { largeState, leaderChanges, registerBrokers } from './load/leader-changes.js';
+import { startCluster } from '../src/index.ts';
+import { createMetadataMachine } from '../src/metadata/metadata-state-machine.ts';
+import type { EntryRun } from '../src/consensus/raft/entries.ts';
+import { lastIndexOf, sliceRun } from '../src/consensus/raft/entries.ts';
+import { createReplicatedState } from '../src/consensus/state-machine/exactly-once.ts';
+import { must } from '../src/base/errors/assert.ts';
+import { openFileSnapshots } from '../src/consensus/storage/file-snapshots.ts';
+import { openLogFiles } from '../src/consensus/storage/log-files.ts';
+import { nodeFolder, readIdentity, readClusterFile } from '../src/consensus/storage/data-folder.ts';
+import { createNodeDisk } from '../src/consensus/storage/node-disk.ts';
+import { withDataDir } from './load/data-dir.ts';
+import { median, quantity, type Figure } from './report/figure.ts';
+import { largeState, leaderChanges, registerBrokers } from './load/leader-changes.ts';
 
 const timeoutMs = 60_000;
 const repeats = 5;

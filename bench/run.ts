@@ -7,22 +7,22 @@ import { writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { coloursFor, type Colours } from '../src/cli/output/screen.js';
-import { ClusterError, messageOf } from '../src/base/errors/errors.js';
-import { endWithReader } from '../src/base/platform/closed-output.js';
-import { oneLine } from '../src/base/text/printable.js';
-import { importLoads } from './harness/load-module.js';
-import { DefinitionWithoutLoad } from './harness/sample-load.js';
-import { isLoad, runLoadCommand } from './load-command.js';
-import { drawCharts } from './report/charts.js';
-import { compareAnswers, type Answer } from './report/compare.js';
-import { openFiles, writeJson, type SavedRun } from './report/files.js';
-import { isMet } from './report/figure.js';
-import { circumstancesText, describeCircumstances, warnOfDifferences } from './report/machine.js';
-import { createProgress } from './report/progress.js';
-import { questions, questionsFor, refuseUnusedFlags, type Question } from './questions.js';
-import { ExitCode, parseSettings, UsageError, type Settings } from './settings.js';
-import { changeTable, figureTable, goalTable } from './report/tables.js';
+import { coloursFor, type Colours } from '../src/cli/output/screen.ts';
+import { ClusterError, messageOf } from '../src/base/errors/errors.ts';
+import { endWithReader } from '../src/base/platform/closed-output.ts';
+import { oneLine } from '../src/base/text/printable.ts';
+import { importLoads } from './harness/load-module.ts';
+import { DefinitionWithoutLoad } from './harness/sample-load.ts';
+import { isLoad, runLoadCommand } from './load-command.ts';
+import { drawCharts } from './report/charts.ts';
+import { compareAnswers, type Answer } from './report/compare.ts';
+import { openFiles, writeJson, type SavedRun } from './report/files.ts';
+import { isMet } from './report/figure.ts';
+import { circumstancesText, describeCircumstances, warnOfDifferences } from './report/machine.ts';
+import { createProgress } from './report/progress.ts';
+import { questions, questionsFor, refuseUnusedFlags, type Question } from './questions.ts';
+import { ExitCode, parseSettings, UsageError, type Settings } from './settings.ts';
+import { changeTable, figureTable, goalTable } from './report/tables.ts';
 
 interface Run extends SavedRun {
   /** How long each benchmark took. */

@@ -2,12 +2,12 @@
  * Do snapshots delay writes? Leader changes over 100,000 partitions with files run while every node takes one snapshot
  * after the other, and again without snapshots.
  */
-import { startCluster } from '../src/index.js';
-import { runClosedLoop, type LoopResult } from './load/closed-loop.js';
-import { contender, warmUp } from './load/in-turns.js';
-import { withDataDir } from './load/data-dir.js';
-import { quantity, type Figure } from './report/figure.js';
-import { largeState, leaderChanges, registerBrokers } from './load/leader-changes.js';
+import { startCluster } from '../src/index.ts';
+import { runClosedLoop, type LoopResult } from './load/closed-loop.ts';
+import { contender, warmUp } from './load/in-turns.ts';
+import { withDataDir } from './load/data-dir.ts';
+import { quantity, type Figure } from './report/figure.ts';
+import { largeState, leaderChanges, registerBrokers } from './load/leader-changes.ts';
 
 const clients = 16;
 const timeoutMs = 60_000;

@@ -5,11 +5,11 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { must } from '../src/base/errors/assert.js';
-import { startCluster } from '../src/index.js';
-import { median, quantity } from './report/figure.js';
-import type { Figure } from './report/figure.js';
-import { startFloor } from './floor.js';
+import { must } from '../src/base/errors/assert.ts';
+import { startCluster } from '../src/index.ts';
+import { median, quantity } from './report/figure.ts';
+import type { Figure } from './report/figure.ts';
+import { startFloor } from './floor.ts';
 
 const threads = 9;
 const goals = { startRatio: 2.2, residentMegabytes: 260 };

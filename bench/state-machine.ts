@@ -5,13 +5,13 @@
  * also measures an image to read from, which needs no clone since it never changes, beside the copy that a clone would
  * be.
  */
-import { encodeOperation } from '../src/metadata/store/encode-operation.js';
-import { decodeOperation } from '../src/metadata/operation-codec.js';
-import { refuseMalformed } from '../src/metadata/apply.js';
-import { createRandom } from '../src/base/random/random.js';
-import { cpuTimeNs } from './load/cpu-time.js';
-import { median, quantity, type Figure } from './report/figure.js';
-import { fillMachine, type FilledMachine } from './load/filled-machine.js';
+import { encodeOperation } from '../src/metadata/store/encode-operation.ts';
+import { decodeOperation } from '../src/metadata/operation-codec.ts';
+import { refuseMalformed } from '../src/metadata/apply.ts';
+import { createRandom } from '../src/base/random/random.ts';
+import { cpuTimeNs } from './load/cpu-time.ts';
+import { median, quantity, type Figure } from './report/figure.ts';
+import { fillMachine, type FilledMachine } from './load/filled-machine.ts';
 
 const BATCH = 256;
 const BATCHES_A_ROUND = 16;

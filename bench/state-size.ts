@@ -3,10 +3,10 @@
  * over 100 to a million partitions. The changes are scattered over all partitions. The time with 100,000 partitions is
  * compared with that of 1,000 in the same run.
  */
-import { must } from '../src/base/errors/assert.js';
-import { cpuTimeNs } from './load/cpu-time.js';
-import { median, quantity, type Figure } from './report/figure.js';
-import { fillMachine, type FilledMachine } from './load/filled-machine.js';
+import { must } from '../src/base/errors/assert.ts';
+import { cpuTimeNs } from './load/cpu-time.ts';
+import { median, quantity, type Figure } from './report/figure.ts';
+import { fillMachine, type FilledMachine } from './load/filled-machine.ts';
 
 const BATCH = 256;
 const goals = { aloneUs: 60, inBatchUs: 30, timesSmall: 4 };

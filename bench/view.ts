@@ -2,12 +2,12 @@
  * How long does a read of a view take, which needs no message, and what does an open view cost writers? The reads are
  * scattered over 10,000 partitions.
  */
-import { must } from '../src/base/errors/assert.js';
-import { startCluster, type MetadataStore, type MetadataView } from '../src/index.js';
-import { cpuTimeNs } from './load/cpu-time.js';
-import { median, type Figure } from './report/figure.js';
-import { contender, countText, inTurns, rateFigure, shareFigure, type Contender, type Turns } from './load/in-turns.js';
-import { leaderChanges, registerBrokers } from './load/leader-changes.js';
+import { must } from '../src/base/errors/assert.ts';
+import { startCluster, type MetadataStore, type MetadataView } from '../src/index.ts';
+import { cpuTimeNs } from './load/cpu-time.ts';
+import { median, type Figure } from './report/figure.ts';
+import { contender, countText, inTurns, rateFigure, shareFigure, type Contender, type Turns } from './load/in-turns.ts';
+import { leaderChanges, registerBrokers } from './load/leader-changes.ts';
 
 const size = { topics: 100, partitionsEach: 100 };
 const clients = 256;

@@ -2,10 +2,10 @@
  * What do watches cost writers? Leader changes on 10,000 partitions with ten consumers that read every change, and with
  * none, in turns.
  */
-import { startCluster, type MetadataStore } from '../src/index.js';
-import type { Figure } from './report/figure.js';
-import { contender, countText, inTurns, rateFigure, shareFigure, type Contender, type Turns } from './load/in-turns.js';
-import { leaderChanges, registerBrokers } from './load/leader-changes.js';
+import { startCluster, type MetadataStore } from '../src/index.ts';
+import type { Figure } from './report/figure.ts';
+import { contender, countText, inTurns, rateFigure, shareFigure, type Contender, type Turns } from './load/in-turns.ts';
+import { leaderChanges, registerBrokers } from './load/leader-changes.ts';
 
 const size = { topics: 100, partitionsEach: 100 };
 const clients = 256;

@@ -11,13 +11,13 @@
  */
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { readOptions, toArguments } from './options.js';
-import { runSideBySide } from './support/runner/side-by-side.js';
-import { killTestProcesses, NAME_FILTER, runTestFiles, summarizeFailure } from './support/runner/test-process.js';
-import type { TestReport } from './support/runner/test-process.js';
-import { findTestFiles, groupByProcess, type TestFile } from './test-files.js';
-import { watchAndRun } from './watch.js';
-import { watchSilence } from './support/runner/silence.js';
+import { readOptions, toArguments } from './options.ts';
+import { runSideBySide } from './support/runner/side-by-side.ts';
+import { killTestProcesses, NAME_FILTER, runTestFiles, summarizeFailure } from './support/runner/test-process.ts';
+import type { TestReport } from './support/runner/test-process.ts';
+import { findTestFiles, groupByProcess, type TestFile } from './test-files.ts';
+import { watchAndRun } from './watch.ts';
+import { watchSilence } from './support/runner/silence.ts';
 
 const compiledTests = new URL('./', import.meta.url);
 

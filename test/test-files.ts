@@ -1,7 +1,7 @@
 /** Finds the test files, and reads from their opening comments in which runs they belong. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { sep } from 'node:path';
-import { isInFull } from './support/in-full.js';
+import { isInFull } from './support/in-full.ts';
 
 export interface TestFile {
   /** The path of the source below `test`. `dist` may still hold the output of a deleted test. */

@@ -1,6 +1,6 @@
 /** What happens to the cluster of a row: its changes of leaders and nodes, and the problems that void its figures. */
-import type { Cluster, ClusterEvent } from '../../src/index.js';
-import type { Throughput, TimelineEvent } from './types.js';
+import type { Cluster, ClusterEvent } from '../../src/index.ts';
+import type { Throughput, TimelineEvent } from './types.ts';
 
 const VERIFY_MS = 10_000;
 const DELIBERATE = new Set<unknown>([undefined, 'killed', 'stopped']);

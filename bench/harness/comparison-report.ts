@@ -1,16 +1,16 @@
 /** Compares all rows with their other side or with a saved run, and names the rows that cannot be compared. Pure. */
-import { coloursFor, type Colours } from '../../src/cli/output/screen.js';
-import { invalid } from '../../src/base/errors/errors.js';
-import { refuseUnknown } from '../../src/base/input/known-names.js';
-import { oneLine } from '../../src/base/text/printable.js';
-import { compareAnswers, type Answer, type Change } from '../report/compare.js';
-import type { SavedRun } from '../report/files.js';
-import { changeTable } from '../report/tables.js';
-import { compareRow } from './comparison.js';
-import { nameOf } from './measurement.js';
-import { figureOf, formatRows } from './report.js';
-import { otherSideOf } from './sides.js';
-import type { BenchmarkResult, Measurement } from './types.js';
+import { coloursFor, type Colours } from '../../src/cli/output/screen.ts';
+import { invalid } from '../../src/base/errors/errors.ts';
+import { refuseUnknown } from '../../src/base/input/known-names.ts';
+import { oneLine } from '../../src/base/text/printable.ts';
+import { compareAnswers, type Answer, type Change } from '../report/compare.ts';
+import type { SavedRun } from '../report/files.ts';
+import { changeTable } from '../report/tables.ts';
+import { compareRow } from './comparison.ts';
+import { nameOf } from './measurement.ts';
+import { figureOf, formatRows } from './report.ts';
+import { otherSideOf } from './sides.ts';
+import type { BenchmarkResult, Measurement } from './types.ts';
 
 type SavedRows = Pick<SavedRun, 'figures' | 'measurements'>;
 

@@ -2,10 +2,10 @@
  * Compares one row of two builds. A figure is taken over all calls of all runs, since the median of the runs would miss
  * a stall in a few of them. The single runs only show whether its change is more than noise. Pure.
  */
-import type { Change } from '../report/compare.js';
-import { sum } from '../report/figure.js';
-import { nameOf } from './measurement.js';
-import type { Measurement, Throughput } from './types.js';
+import type { Change } from '../report/compare.ts';
+import { sum } from '../report/figure.ts';
+import { nameOf } from './measurement.ts';
+import type { Measurement, Throughput } from './types.ts';
 
 export interface Method {
   readonly thresholdPercent: number;

@@ -1,12 +1,12 @@
 /** Draws throughput and latency against each dimension that a benchmark has swept. Pure. */
-import { cutText } from '../../src/cli/output/text-width.js';
-import { oneLine } from '../../src/base/text/printable.js';
-import { counted } from '../../src/base/text/words.js';
-import { drawLines, type Line, type LineChart } from '../report/svg-lines.js';
-import { colours } from '../report/svg.js';
-import { BUSY_PERCENT } from './other-programs.js';
-import { sidesOf } from './sides.js';
-import type { BenchmarkResult, Measurement, Throughput } from './types.js';
+import { cutText } from '../../src/cli/output/text-width.ts';
+import { oneLine } from '../../src/base/text/printable.ts';
+import { counted } from '../../src/base/text/words.ts';
+import { drawLines, type Line, type LineChart } from '../report/svg-lines.ts';
+import { colours } from '../report/svg.ts';
+import { BUSY_PERCENT } from './other-programs.ts';
+import { sidesOf } from './sides.ts';
+import type { BenchmarkResult, Measurement, Throughput } from './types.ts';
 
 interface Dimension {
   readonly field: 'nodes' | 'clients' | 'durability' | 'linkDelayMs' | 'rate';

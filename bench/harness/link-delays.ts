@@ -1,13 +1,13 @@
 /** The dimension `linkDelayMs`: delays the links between the nodes, and fits the times of a benchmark to the delays. */
-import { crossesRegions, type Regions } from '../../src/cluster/options/regions.js';
-import type { Cluster, ClusterOptions } from '../../src/index.js';
+import { crossesRegions, type Regions } from '../../src/cluster/options/regions.ts';
+import type { Cluster, ClusterOptions } from '../../src/index.ts';
 import {
   DEFAULT_ELECTION_TIMEOUT_MS,
   DEFAULT_TIMEOUT_MS,
   fitElectionTimeoutMs,
   fitTimeoutMs,
-} from '../../src/base/time/default-timeouts.js';
-import type { BenchmarkOptions, Load, Measurement } from './types.js';
+} from '../../src/base/time/default-timeouts.ts';
+import type { BenchmarkOptions, Load, Measurement } from './types.ts';
 
 type Delays = Pick<BenchmarkOptions, 'linkDelayMs'>;
 

@@ -3,19 +3,19 @@ import { existsSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, extname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { installAdviceFor } from '../../src/cli/install-advice.js';
-import { invalid, messageOf } from '../../src/base/errors/errors.js';
-import { codeOf } from '../../src/base/errors/system-errors.js';
-import { editDistance } from '../../src/base/input/known-names.js';
-import { exportsOf } from '../../src/base/input/module-exports.js';
-import { isObject } from '../../src/base/input/objects.js';
-import { importNatively } from '../../src/runtime/native-import.js';
-import { isDefinition } from '../../src/definitions/calls/methods.js';
-import { OTHER_SIDE_QUERY, redirectImports } from './module-instances.js';
-import { LOAD_FIELDS } from './options.js';
-import { describeSharing, findCopy, SHARED_FILE, type Trees } from './own-copies.js';
-import { DefinitionWithoutLoad } from './sample-load.js';
-import type { Load } from './types.js';
+import { installAdviceFor } from '../../src/cli/install-advice.ts';
+import { invalid, messageOf } from '../../src/base/errors/errors.ts';
+import { codeOf } from '../../src/base/errors/system-errors.ts';
+import { editDistance } from '../../src/base/input/known-names.ts';
+import { exportsOf } from '../../src/base/input/module-exports.ts';
+import { isObject } from '../../src/base/input/objects.ts';
+import { importNatively } from '../../src/runtime/native-import.ts';
+import { isDefinition } from '../../src/definitions/calls/methods.ts';
+import { OTHER_SIDE_QUERY, redirectImports } from './module-instances.ts';
+import { LOAD_FIELDS } from './options.ts';
+import { describeSharing, findCopy, SHARED_FILE, type Trees } from './own-copies.ts';
+import { DefinitionWithoutLoad } from './sample-load.ts';
+import type { Load } from './types.ts';
 
 /** The bundles that a load may import, by specifier. */
 const BUNDLES = {

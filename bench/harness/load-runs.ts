@@ -1,18 +1,18 @@
 /** The life cycle of one load on one cluster: its set-up, its hooks around each run, and its teardown. */
 import { inspect } from 'node:util';
 import { isPromise } from 'node:util/types';
-import { ClusterError, invalid } from '../../src/base/errors/errors.js';
-import { warn } from '../../src/base/errors/warn.js';
-import type { Cluster, MetadataStore } from '../../src/index.js';
-import { runArrivals } from '../load/arrivals.js';
-import { realClock } from '../load/clock.js';
-import { readStateBytes } from '../load/growth.js';
-import { runClosedLoop, type LoopResult } from '../load/closed-loop.js';
-import type { ErrorCounter } from '../load/error-counts.js';
-import type { Timeline } from '../load/timeline.js';
-import { delayLinks, keepDelay } from './link-delays.js';
-import type { BenchmarkOptions, Load, LoadContext } from './types.js';
-import { UnfinishedCalls } from './unfinished-calls.js';
+import { ClusterError, invalid } from '../../src/base/errors/errors.ts';
+import { warn } from '../../src/base/errors/warn.ts';
+import type { Cluster, MetadataStore } from '../../src/index.ts';
+import { runArrivals } from '../load/arrivals.ts';
+import { realClock } from '../load/clock.ts';
+import { readStateBytes } from '../load/growth.ts';
+import { runClosedLoop, type LoopResult } from '../load/closed-loop.ts';
+import type { ErrorCounter } from '../load/error-counts.ts';
+import type { Timeline } from '../load/timeline.ts';
+import { delayLinks, keepDelay } from './link-delays.ts';
+import type { BenchmarkOptions, Load, LoadContext } from './types.ts';
+import { UnfinishedCalls } from './unfinished-calls.ts';
 
 /** The defaults of `timeoutMs`. A call of the cluster ends sooner than `operation` says, by its own deadline. */
 const TIMEOUTS_MS = { setup: 600_000, beforeRun: 600_000, operation: 120_000, afterRun: 600_000, teardown: 30_000 };

@@ -1,20 +1,20 @@
 /** Measures one row of the table: the warm-up, the runs, and their statistics. */
-import { must } from '../../src/base/errors/assert.js';
-import type { Clock } from '../load/clock.js';
-import type { LoopResult } from '../load/closed-loop.js';
-import { ErrorCounter } from '../load/error-counts.js';
-import { GrowthWatch } from '../load/growth.js';
-import { countText, rateOf } from '../load/in-turns.js';
-import { percentilesOf } from '../load/latency.js';
-import { Timeline } from '../load/timeline.js';
-import type { WarmUp } from '../load/warm-up.js';
-import { median, sum } from '../report/figure.js';
-import type { ClusterWatch } from './cluster-watch.js';
-import type { PreparedLoad } from './load-runs.js';
-import type { ResolvedOptions } from './options.js';
-import type { OtherCpu } from './other-programs.js';
-import type { ThreadWatch } from './thread-watch.js';
-import type { Measurement, Throughput } from './types.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { Clock } from '../load/clock.ts';
+import type { LoopResult } from '../load/closed-loop.ts';
+import { ErrorCounter } from '../load/error-counts.ts';
+import { GrowthWatch } from '../load/growth.ts';
+import { countText, rateOf } from '../load/in-turns.ts';
+import { percentilesOf } from '../load/latency.ts';
+import { Timeline } from '../load/timeline.ts';
+import type { WarmUp } from '../load/warm-up.ts';
+import { median, sum } from '../report/figure.ts';
+import type { ClusterWatch } from './cluster-watch.ts';
+import type { PreparedLoad } from './load-runs.ts';
+import type { ResolvedOptions } from './options.ts';
+import type { OtherCpu } from './other-programs.ts';
+import type { ThreadWatch } from './thread-watch.ts';
+import type { Measurement, Throughput } from './types.ts';
 
 /** An offered rate counts as reached from this share on. */
 const REACHED_SHARE = 0.95;

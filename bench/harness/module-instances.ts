@@ -5,7 +5,7 @@
  */
 import { registerHooks, type ResolveFnOutput, type ResolveHookContext } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { checkImport, isOfOwnTree, type Trees } from './own-copies.js';
+import { checkImport, isOfOwnTree, type Trees } from './own-copies.ts';
 
 export const OTHER_SIDE_QUERY = '?conclave-other-side';
 

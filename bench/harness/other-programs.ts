@@ -1,6 +1,6 @@
 /** How busy other programs keep the machine: its CPU time, minus that of this process. */
-import { readUsage, type Usage } from '../../src/base/platform/core-times.js';
-import type { Measurement } from './types.js';
+import { readUsage, type Usage } from '../../src/base/platform/core-times.ts';
+import type { Measurement } from './types.ts';
 
 /** The system counts CPU time in ticks of up to 16 ms, so a shorter total says little. */
 const MIN_TOTAL_MS = 400;

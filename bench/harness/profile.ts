@@ -5,10 +5,10 @@ import { Session } from 'node:inspector/promises';
 import { SourceMap, type SourceMapPayload, type SourceMapping } from 'node:module';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { coloursFor } from '../../src/cli/output/screen.js';
-import { table } from '../../src/cli/output/tables.js';
-import { attachToThreads } from '../../src/runtime/inspected-threads.js';
-import { sum } from '../report/figure.js';
+import { coloursFor } from '../../src/cli/output/screen.ts';
+import { table } from '../../src/cli/output/tables.ts';
+import { attachToThreads } from '../../src/runtime/inspected-threads.ts';
+import { sum } from '../report/figure.ts';
 
 export interface ActorProfile {
   /** `raft-node`, `metadata-store`, `transport-link`, `broker`, or `host` for the thread of the clients. */

@@ -1,14 +1,14 @@
 /** Shows the measurements of a benchmark as tables and as charts. Pure. */
-import { textWidth } from '../../src/cli/output/text-width.js';
-import { oneLine } from '../../src/base/text/printable.js';
-import { durationText } from '../load/latency.js';
-import type { Answer } from '../report/compare.js';
-import { drawLines, type Line } from '../report/svg-lines.js';
-import { nameOf } from './measurement.js';
-import { notesOnOtherPrograms } from './other-programs.js';
-import { otherSideOf, sidesOf } from './sides.js';
-import { notesOnBusiest, notesOnLeaders } from './thread-notes.js';
-import type { BenchmarkResult, Measurement, Throughput } from './types.js';
+import { textWidth } from '../../src/cli/output/text-width.ts';
+import { oneLine } from '../../src/base/text/printable.ts';
+import { durationText } from '../load/latency.ts';
+import type { Answer } from '../report/compare.ts';
+import { drawLines, type Line } from '../report/svg-lines.ts';
+import { nameOf } from './measurement.ts';
+import { notesOnOtherPrograms } from './other-programs.ts';
+import { otherSideOf, sidesOf } from './sides.ts';
+import { notesOnBusiest, notesOnLeaders } from './thread-notes.ts';
+import type { BenchmarkResult, Measurement, Throughput } from './types.ts';
 
 const MAX_COLUMNS = 100;
 /** In a table that would be too wide, a longer name gets its own line. */

@@ -1,9 +1,9 @@
 /** The error for a definition that was given in place of a load. It has a load for that definition, ready to copy. */
 import { isAbsolute, relative, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ClusterError } from '../../src/base/errors/errors.js';
-import { printableJson } from '../../src/base/text/printable.js';
-import type { StateMachineDefinition } from '../../src/definitions/definition.js';
+import { ClusterError } from '../../src/base/errors/errors.ts';
+import { printableJson } from '../../src/base/text/printable.ts';
+import type { StateMachineDefinition } from '../../src/definitions/definition.ts';
 
 /** In parts, since the build replaces this expression even in strings. */
 const MODULE_URL = ['import', 'meta', 'url'].join('.');

@@ -1,6 +1,6 @@
 /** The two sides of a comparison in turns: how loads are matched, and which figures belong to the other side. Pure. */
-import { invalid } from '../../src/base/errors/errors.js';
-import type { Load, Measurement, Throughput } from './types.js';
+import { invalid } from '../../src/base/errors/errors.ts';
+import type { Load, Measurement, Throughput } from './types.ts';
 
 export interface OtherSide {
   readonly side: Throughput;

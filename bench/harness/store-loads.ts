@@ -1,9 +1,9 @@
 /** The loads of `conclave bench ops`: each basic operation of the metadata store, reads, offset commits and a mix. */
-import { must } from '../../src/base/errors/assert.js';
-import type { CallOptions, MetadataStore, PartitionInfo } from '../../src/index.js';
-import { leaderChanges, registerBrokers, type LeaderChanges } from '../load/leader-changes.js';
-import { mixedWrites } from '../load/mixed-writes.js';
-import type { Load } from './types.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { CallOptions, MetadataStore, PartitionInfo } from '../../src/index.ts';
+import { leaderChanges, registerBrokers, type LeaderChanges } from '../load/leader-changes.ts';
+import { mixedWrites } from '../load/mixed-writes.ts';
+import type { Load } from './types.ts';
 
 const SIZE = { topics: 100, partitionsEach: 100 };
 const REPLICAS = [1, 2, 3];

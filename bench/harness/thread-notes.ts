@@ -1,9 +1,9 @@
 /** The notes on where the rows were limited: their busiest threads, and with regions their leaders. Pure. */
-import { oneLine } from '../../src/base/text/printable.js';
-import { crossesRegions } from '../../src/cluster/options/regions.js';
-import { nameOf } from './measurement.js';
-import { otherSideOf } from './sides.js';
-import type { Measurement, Throughput } from './types.js';
+import { oneLine } from '../../src/base/text/printable.ts';
+import { crossesRegions } from '../../src/cluster/options/regions.ts';
+import { nameOf } from './measurement.ts';
+import { otherSideOf } from './sides.ts';
+import type { Measurement, Throughput } from './types.ts';
 
 /** One line for each thread that was the busiest in some rows. */
 export function notesOnBusiest(rows: readonly Measurement[]): string[] {

@@ -1,10 +1,10 @@
 /** Finds the leader and the busiest thread of a row, from the threads' counters before and after each run. */
-import { ThreadMeter } from '../../src/consensus/metrics/thread-meter.js';
-import type { Cluster, ClusterMetrics } from '../../src/index.js';
-import { actorsBetween } from '../../src/service/results/actors.js';
-import type { LoopResult } from '../load/closed-loop.js';
-import { sum } from '../report/figure.js';
-import type { Throughput } from './types.js';
+import { ThreadMeter } from '../../src/consensus/metrics/thread-meter.ts';
+import type { Cluster, ClusterMetrics } from '../../src/index.ts';
+import { actorsBetween } from '../../src/service/results/actors.ts';
+import type { LoopResult } from '../load/closed-loop.ts';
+import { sum } from '../report/figure.ts';
+import type { Throughput } from './types.ts';
 
 type ThreadSummary = Pick<Throughput, 'leader' | 'busiest'>;
 

@@ -1,11 +1,11 @@
 /** Draws the throughput of each measurement as a bar, with the verdict of a comparison. Pure. */
-import { oneLine } from '../../src/base/text/printable.js';
-import { colourOf, picture, round, text, width } from '../report/svg.js';
-import { compare, type CompareOptions, type RowComparison } from './comparison-report.js';
-import { nameOf } from './measurement.js';
-import { countText } from './report.js';
-import { otherSideOf } from './sides.js';
-import type { BenchmarkResult } from './types.js';
+import { oneLine } from '../../src/base/text/printable.ts';
+import { colourOf, picture, round, text, width } from '../report/svg.ts';
+import { compare, type CompareOptions, type RowComparison } from './comparison-report.ts';
+import { nameOf } from './measurement.ts';
+import { countText } from './report.ts';
+import { otherSideOf } from './sides.ts';
+import type { BenchmarkResult } from './types.ts';
 
 const AREA = { margin: 18, left: 18, right: 80, top: 78, row: 44, bar: 14, line: 18 };
 

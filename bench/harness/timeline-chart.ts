@@ -1,12 +1,12 @@
 /** Draws the throughput and the p99 of each row over time, with the changes of leaders and nodes. Pure. */
-import { cutText } from '../../src/cli/output/text-width.js';
-import { oneLine } from '../../src/base/text/printable.js';
-import type { TimelinePoint } from '../load/timeline.js';
-import { shortNumber, stepsUpTo } from '../report/svg-lines.js';
-import { colourOf, picture, scale, text, width } from '../report/svg.js';
-import { nameOf } from './measurement.js';
-import { sidesOf } from './sides.js';
-import type { BenchmarkResult, Throughput, TimelineEvent } from './types.js';
+import { cutText } from '../../src/cli/output/text-width.ts';
+import { oneLine } from '../../src/base/text/printable.ts';
+import type { TimelinePoint } from '../load/timeline.ts';
+import { shortNumber, stepsUpTo } from '../report/svg-lines.ts';
+import { colourOf, picture, scale, text, width } from '../report/svg.ts';
+import { nameOf } from './measurement.ts';
+import { sidesOf } from './sides.ts';
+import type { BenchmarkResult, Throughput, TimelineEvent } from './types.ts';
 
 type Scale = (value: number) => number;
 

@@ -1,10 +1,10 @@
 /** What a user gives to the harness, and what it returns. Types only. */
-import type { Cluster, ClusterOptions, MetadataStore } from '../../src/index.js';
-import type { ErrorCount } from '../load/error-counts.js';
-import type { Latency } from '../load/latency.js';
-import type { TimelinePoint } from '../load/timeline.js';
-import type { WarmUpProgress } from '../load/warm-up.js';
-import type { ActorProfile } from './profile.js';
+import type { Cluster, ClusterOptions, MetadataStore } from '../../src/index.ts';
+import type { ErrorCount } from '../load/error-counts.ts';
+import type { Latency } from '../load/latency.ts';
+import type { TimelinePoint } from '../load/timeline.ts';
+import type { WarmUpProgress } from '../load/warm-up.ts';
+import type { ActorProfile } from './profile.ts';
 
 /** `memory` has no files. With files, `os` leaves a write to the operating system, and `fsync` syncs it. */
 export type Durability = 'memory' | 'os' | 'fsync';

@@ -5,10 +5,10 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isPromise } from 'node:util/types';
-import { invalid } from '../../src/base/errors/errors.js';
-import { captureSite, firstUserFrame } from '../../src/base/errors/user-frames.js';
-import type { Cluster, MetadataStore } from '../../src/index.js';
-import type { ErrorCounter } from '../load/error-counts.js';
+import { invalid } from '../../src/base/errors/errors.ts';
+import { captureSite, firstUserFrame } from '../../src/base/errors/user-frames.ts';
+import type { Cluster, MetadataStore } from '../../src/index.ts';
+import type { ErrorCounter } from '../load/error-counts.ts';
 
 type Method = (...args: unknown[]) => unknown;
 

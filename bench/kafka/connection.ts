@@ -1,7 +1,7 @@
 /** A Kafka client that sends any request, in any version, and decodes the response. */
-import type { Api } from '../../src/kafka/protocol/api.js';
-import type { Fields } from '../../src/kafka/protocol/fields.js';
-import { Connection as BrokerConnection, ConnectionLost } from '../../src/kafka/client/connection.js';
+import type { Api } from '../../src/kafka/protocol/api.ts';
+import type { Fields } from '../../src/kafka/protocol/fields.ts';
+import { Connection as BrokerConnection, ConnectionLost } from '../../src/kafka/client/connection.ts';
 
 const ANSWER_MS = 10_000;
 

@@ -1,17 +1,17 @@
 /** Starts and stops the contenders that are measured in turns, and makes their topics. */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { must } from '../../src/base/errors/assert.js';
-import { startCluster, type ClusterOptions } from '../../src/index.js';
-import { createTopics, deleteTopics } from '../../src/kafka/protocol/schemas/administration.js';
-import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
-import { checkSyncsReachDisk, withDataDir } from '../load/data-dir.js';
-import { findProgram } from '../peers/availability.js';
-import type { ServerProcesses } from '../peers/server-processes.js';
-import type { Settings } from '../settings.js';
-import { Connection } from './connection.js';
-import { installedKafkaJars, LONG_RUN } from './jars.js';
-import { startKafka } from './server.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { startCluster, type ClusterOptions } from '../../src/index.ts';
+import { createTopics, deleteTopics } from '../../src/kafka/protocol/schemas/administration.ts';
+import { metadata } from '../../src/kafka/protocol/schemas/cluster.ts';
+import { checkSyncsReachDisk, withDataDir } from '../load/data-dir.ts';
+import { findProgram } from '../peers/availability.ts';
+import type { ServerProcesses } from '../peers/server-processes.ts';
+import type { Settings } from '../settings.ts';
+import { Connection } from './connection.ts';
+import { installedKafkaJars, LONG_RUN } from './jars.ts';
+import { startKafka } from './server.ts';
 
 export const BROKERS = 3;
 const BETWEEN_ATTEMPTS_MS = 10;

@@ -6,16 +6,16 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ICustomPartitioner, Kafka } from 'kafkajs';
-import { must } from '../../src/base/errors/assert.js';
-import { startCluster } from '../../src/index.js';
-import { importInstalled, notInstalled } from '../peers/availability.js';
-import { median, type Figure } from '../report/figure.js';
-import type { Settings } from '../settings.js';
-import { BROKERS, HOW_TO_GET_KAFKA, isReference, jarsOf } from './contenders.js';
-import { LONG_RUN } from './jars.js';
-import { startJava } from './java-client.js';
-import { startKafka } from './server.js';
-import { measureSuite } from './suite.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { startCluster } from '../../src/index.ts';
+import { importInstalled, notInstalled } from '../peers/availability.ts';
+import { median, type Figure } from '../report/figure.ts';
+import type { Settings } from '../settings.ts';
+import { BROKERS, HOW_TO_GET_KAFKA, isReference, jarsOf } from './contenders.ts';
+import { LONG_RUN } from './jars.ts';
+import { startJava } from './java-client.ts';
+import { startKafka } from './server.ts';
+import { measureSuite } from './suite.ts';
 
 const STEPS = ['create', 'write', 'read', 'close', 'delete'];
 const MESSAGES = 10;

@@ -3,16 +3,16 @@
  * clock runs from that call until the new leaders have acknowledged a message with acks=all on each of the partitions.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { must } from '../../src/base/errors/assert.js';
-import { startCluster, type Cluster } from '../../src/index.js';
-import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
-import { produce } from '../../src/kafka/protocol/schemas/records.js';
-import { batchOf } from '../../src/kafka/protocol/records.js';
-import { median, type Figure } from '../report/figure.js';
-import { firstKillFigures, timeFirstKill } from '../first-kill.js';
-import type { Settings } from '../settings.js';
-import { Connection, type Values } from './connection.js';
-import { BROKERS, createTopic, untilInSync } from './contenders.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { startCluster, type Cluster } from '../../src/index.ts';
+import { metadata } from '../../src/kafka/protocol/schemas/cluster.ts';
+import { produce } from '../../src/kafka/protocol/schemas/records.ts';
+import { batchOf } from '../../src/kafka/protocol/records.ts';
+import { median, type Figure } from '../report/figure.ts';
+import { firstKillFigures, timeFirstKill } from '../first-kill.ts';
+import type { Settings } from '../settings.ts';
+import { Connection, type Values } from './connection.ts';
+import { BROKERS, createTopic, untilInSync } from './contenders.ts';
 
 const TOPIC = 'failover';
 const GOAL_MS = 200;

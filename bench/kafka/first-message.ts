@@ -1,8 +1,8 @@
 /** How long a new consumer group waits for its first message, with kafkajs. */
 import { EventEmitter, once } from 'node:events';
-import { startCluster } from '../../src/index.js';
-import { median, type Figure } from '../report/figure.js';
-import { importInstalled, notInstalled } from '../peers/availability.js';
+import { startCluster } from '../../src/index.ts';
+import { median, type Figure } from '../report/figure.ts';
+import { importInstalled, notInstalled } from '../peers/availability.ts';
 
 const TOPIC = 'first';
 const GOAL_MS = 200;

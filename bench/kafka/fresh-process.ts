@@ -2,7 +2,7 @@
  * A process that does what a test file does first: it imports Conclave, starts a cluster and sends one message. It
  * prints what that took as JSON. `fresh-start.ts` starts it; it is not a benchmark itself.
  */
-import type * as Library from '../../src/index.js';
+import type * as Library from '../../src/index.ts';
 
 export interface Started {
   readonly totalMs: number;

@@ -3,9 +3,9 @@
  * while idle. `rest.ts` starts it; it is not a benchmark itself.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startCluster } from '../../src/index.js';
-import { BROKERS } from './contenders.js';
-import { REST_MS, SETTLE_MS, type AtRest } from './rest.js';
+import { startCluster } from '../../src/index.ts';
+import { BROKERS } from './contenders.ts';
+import { REST_MS, SETTLE_MS, type AtRest } from './rest.ts';
 
 await using _cluster = await startCluster({ nodes: 3, brokers: BROKERS });
 await sleep(SETTLE_MS);

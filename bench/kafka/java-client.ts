@@ -3,9 +3,9 @@
  * meanwhile.
  */
 import { fileURLToPath } from 'node:url';
-import { startLineProgram, type LineProgram } from '../load/line-program.js';
-import type { Brokers } from './contenders.js';
-import { javaArguments } from './jars.js';
+import { startLineProgram, type LineProgram } from '../load/line-program.ts';
+import type { Brokers } from './contenders.ts';
+import { javaArguments } from './jars.ts';
 
 export type Method = 'produce' | 'consume' | 'share' | 'sendOne' | 'passOn' | 'commit' | 'transact';
 

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { closeSync, openSync, writeSync } from 'node:fs';
-import type { Brokers } from './contenders.js';
+import type { Brokers } from './contenders.ts';
 
 const LINES_AT_ONCE = 1_000;
 /** Without these settings, the consumer stops fetching for a second whenever 100,000 messages wait to be read. */

@@ -1,11 +1,11 @@
 /** How long does a single message take, written alone with acks=all, from request to response? */
-import { produce } from '../../src/kafka/protocol/schemas/records.js';
-import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
-import { batchOf } from '../../src/kafka/protocol/records.js';
-import type { Figure } from '../report/figure.js';
-import { contender, inTurns, medianFigure, medianOf, ratios, type Turns } from '../load/in-turns.js';
-import { Connection } from './connection.js';
-import { createTopic, isReference, type Brokers, type ContenderName } from './contenders.js';
+import { produce } from '../../src/kafka/protocol/schemas/records.ts';
+import { metadata } from '../../src/kafka/protocol/schemas/cluster.ts';
+import { batchOf } from '../../src/kafka/protocol/records.ts';
+import type { Figure } from '../report/figure.ts';
+import { contender, inTurns, medianFigure, medianOf, ratios, type Turns } from '../load/in-turns.ts';
+import { Connection } from './connection.ts';
+import { createTopic, isReference, type Brokers, type ContenderName } from './contenders.ts';
 
 const TOPIC = 'latency';
 const MESSAGE_BYTES = 100;

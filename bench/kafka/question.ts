@@ -3,15 +3,15 @@
  * within one run. Without the jars of Apache Kafka, Conclave is measured alone, and the goals that are ratios are left
  * out.
  */
-import type { Figure } from '../report/figure.js';
-import { findProgram, notInstalled } from '../peers/availability.js';
-import type { Settings } from '../settings.js';
-import { HOW_TO_GET_KAFKA, jarsOf, KAFKA_AND_CONCLAVE, withContenders } from './contenders.js';
-import { measureFirstMessage } from './first-message.js';
-import { measureLatency } from './latency.js';
-import { measureRest } from './rest.js';
-import { measureBrokerStart } from './start.js';
-import { measureThroughput } from './throughput.js';
+import type { Figure } from '../report/figure.ts';
+import { findProgram, notInstalled } from '../peers/availability.ts';
+import type { Settings } from '../settings.ts';
+import { HOW_TO_GET_KAFKA, jarsOf, KAFKA_AND_CONCLAVE, withContenders } from './contenders.ts';
+import { measureFirstMessage } from './first-message.ts';
+import { measureLatency } from './latency.ts';
+import { measureRest } from './rest.ts';
+import { measureBrokerStart } from './start.ts';
+import { measureThroughput } from './throughput.ts';
 
 const FULL = {
   turns: { rounds: 7, runMs: 1_500, warmUpMs: 5_000 },

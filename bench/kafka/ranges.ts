@@ -4,10 +4,10 @@
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ChartName } from '../report/chart-list.js';
-import { median, type Figure } from '../report/figure.js';
-import { findProgram, notInstalled } from '../peers/availability.js';
-import type { Settings } from '../settings.js';
+import type { ChartName } from '../report/chart-list.ts';
+import { median, type Figure } from '../report/figure.ts';
+import { findProgram, notInstalled } from '../peers/availability.ts';
+import type { Settings } from '../settings.ts';
 import {
   createTopic,
   deleteTopic,
@@ -17,8 +17,8 @@ import {
   withContenders,
   type Brokers,
   type ContenderName,
-} from './contenders.js';
-import { consume, produce, writeMessages, type KcatLoad } from './kcat.js';
+} from './contenders.ts';
+import { consume, produce, writeMessages, type KcatLoad } from './kcat.ts';
 
 interface Point {
   readonly chart: ChartName;

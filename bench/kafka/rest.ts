@@ -3,8 +3,8 @@ import { execFile } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import type { Figure } from '../report/figure.js';
-import type { ServerProcesses } from '../peers/server-processes.js';
+import type { Figure } from '../report/figure.ts';
+import type { ServerProcesses } from '../peers/server-processes.ts';
 
 /** After a start there is code to compile, and V8 collects the garbage of idle threads some 15 to 20 seconds later. */
 export const SETTLE_MS = 25_000;

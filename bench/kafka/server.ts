@@ -7,11 +7,11 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
-import { findFreePorts } from '../peers/free-ports.js';
-import { ServerProcesses } from '../peers/server-processes.js';
-import { Connection } from './connection.js';
-import { javaArguments, SHORT_RUN } from './jars.js';
+import { metadata } from '../../src/kafka/protocol/schemas/cluster.ts';
+import { findFreePorts } from '../peers/free-ports.ts';
+import { ServerProcesses } from '../peers/server-processes.ts';
+import { Connection } from './connection.ts';
+import { javaArguments, SHORT_RUN } from './jars.ts';
 
 const START_MS = 90_000;
 const BETWEEN_ATTEMPTS_MS = 10;

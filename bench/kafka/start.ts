@@ -2,9 +2,9 @@
  * How soon do brokers serve? Three nodes start with and without three brokers, in turns, beside a start of Apache
  * Kafka.
  */
-import { must } from '../../src/base/errors/assert.js';
-import { startCluster } from '../../src/index.js';
-import { median, type Figure } from '../report/figure.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { startCluster } from '../../src/index.ts';
+import { median, type Figure } from '../report/figure.ts';
 
 const goals = { timesNodesAlone: 2.5, timesFasterThanKafka: 8 };
 

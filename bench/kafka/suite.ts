@@ -3,10 +3,10 @@
  * waits for the service's commits. On Apache Kafka, the quickest isolation that keeps the service connected is to
  * delete the messages of its topics.
  */
-import type { Cluster } from '../../src/index.js';
-import { median, type Figure } from '../report/figure.js';
-import { startJava } from './java-client.js';
-import { isReference } from './contenders.js';
+import type { Cluster } from '../../src/index.ts';
+import { median, type Figure } from '../report/figure.ts';
+import { startJava } from './java-client.ts';
+import { isReference } from './contenders.ts';
 
 const TESTS_IN_A_TURN = 20;
 

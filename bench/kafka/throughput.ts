@@ -4,9 +4,9 @@
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { median, quantity, type Figure } from '../report/figure.js';
-import { createTopic, deleteTopic, isReference, type Brokers, type ContenderName } from './contenders.js';
-import { consume, produce, writeMessages, type Run } from './kcat.js';
+import { median, quantity, type Figure } from '../report/figure.ts';
+import { createTopic, deleteTopic, isReference, type Brokers, type ContenderName } from './contenders.ts';
+import { consume, produce, writeMessages, type Run } from './kcat.ts';
 
 /** Conclave's rates on disk and in memory, and its CPU time, as multiples of those of Apache Kafka on disk. */
 interface Goals {

@@ -1,8 +1,8 @@
 /** What the rounds of the warm loads show: whether a side is warm, its rates and ratios, and the goals. Pure. */
-import { must } from '../../src/base/errors/assert.js';
-import { median, quantity, type Figure } from '../report/figure.js';
-import { isReference, type ContenderName } from './contenders.js';
-import type { Method, Round } from './java-client.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { median, quantity, type Figure } from '../report/figure.ts';
+import { isReference, type ContenderName } from './contenders.ts';
+import type { Method, Round } from './java-client.ts';
 
 const WARM_ROUNDS = 3;
 const MAX_RISE = 1.05;

@@ -2,9 +2,9 @@
  * How fast are the brokers with Kafka's Java client, in their first round and once their figures have stopped rising?
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Figure } from '../report/figure.js';
-import { notInstalled } from '../peers/availability.js';
-import type { Settings } from '../settings.js';
+import type { Figure } from '../report/figure.ts';
+import { notInstalled } from '../peers/availability.ts';
+import type { Settings } from '../settings.ts';
 import {
   createTopic,
   deleteTopic,
@@ -13,9 +13,9 @@ import {
   KAFKA_AND_CONCLAVE,
   withContenders,
   type Brokers,
-} from './contenders.js';
-import { startJavaClient, type JavaClient, type Round } from './java-client.js';
-import { figuresOfLoad, isWarm, warmingFigures, type Load, type Measured } from './warm-figures.js';
+} from './contenders.ts';
+import { startJavaClient, type JavaClient, type Round } from './java-client.ts';
+import { figuresOfLoad, isWarm, warmingFigures, type Load, type Measured } from './warm-figures.ts';
 
 const FULL = { clientRounds: 2, maxRounds: 12, runMs: 1_500, messages: 100_000, settleMs: 15_000 } as const;
 /** A quick run is too short to warm anything up. It only shows that the loads run. */

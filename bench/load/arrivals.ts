@@ -4,11 +4,11 @@
  * would see it only once ("coordinated omission").
  */
 import { createHistogram } from 'node:perf_hooks';
-import { realClock } from './clock.js';
-import { CALLS_PER_TURN, loopResultOf, type LoopOptions, type LoopResult } from './closed-loop.js';
-import type { ErrorCounter } from './error-counts.js';
-import { recordMs } from './latency.js';
-import { Timeline } from './timeline.js';
+import { realClock } from './clock.ts';
+import { CALLS_PER_TURN, loopResultOf, type LoopOptions, type LoopResult } from './closed-loop.ts';
+import type { ErrorCounter } from './error-counts.ts';
+import { recordMs } from './latency.ts';
+import { Timeline } from './timeline.ts';
 
 interface ArrivalOptions extends LoopOptions {
   readonly errors: ErrorCounter;

@@ -4,9 +4,9 @@
  * that have succeeded count.
  */
 import type { RecordableHistogram } from 'node:perf_hooks';
-import { realClock, type Clock } from './clock.js';
-import type { ErrorCounter } from './error-counts.js';
-import { Timeline } from './timeline.js';
+import { realClock, type Clock } from './clock.ts';
+import type { ErrorCounter } from './error-counts.ts';
+import { Timeline } from './timeline.ts';
 
 export interface LoopResult {
   readonly operationsPerSecond: number;

@@ -2,8 +2,8 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { invalid } from '../../src/base/errors/errors.js';
-import { median } from '../report/figure.js';
+import { invalid } from '../../src/base/errors/errors.ts';
+import { median } from '../report/figure.ts';
 
 /** The types that `statfs` reports on Linux for tmpfs and ramfs. */
 const MEMORY_FILE_SYSTEMS = new Set([0x01_02_19_94, 0x85_84_58_f6]);

@@ -1,5 +1,5 @@
 /** Counts the errors of failed operations by their code. */
-import { messageOf } from '../../src/base/errors/errors.js';
+import { messageOf } from '../../src/base/errors/errors.ts';
 
 export interface ErrorCount {
   /** The error's `code`, or else its `name`. */

@@ -2,10 +2,10 @@
  * Any number of topics with a hundred partitions each, and leader changes scattered over all of them, so that two of
  * one batch hardly ever meet in one topic. They serve a cluster, or a metadata machine by itself, without a thread.
  */
-import { must } from '../../src/base/errors/assert.js';
-import { createMetadataMachine, type MetadataMachine } from '../../src/metadata/metadata-state-machine.js';
-import { operationToText, type PlainOperation } from '../../src/metadata/operation-codec.js';
-import type { UpdateLeader } from '../../src/metadata/operations.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { createMetadataMachine, type MetadataMachine } from '../../src/metadata/metadata-state-machine.ts';
+import { operationToText, type PlainOperation } from '../../src/metadata/operation-codec.ts';
+import type { UpdateLeader } from '../../src/metadata/operations.ts';
 
 const PARTITIONS_PER_TOPIC = 100;
 const BROKERS = 6;

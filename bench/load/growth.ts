@@ -1,5 +1,5 @@
 /** Notices a load whose state keeps growing. A long warm-up would use up the memory. */
-import type { Cluster } from '../../src/index.js';
+import type { Cluster } from '../../src/index.ts';
 
 /** Garbage and the table of request ids stay below this. */
 const GROWTH_BYTES = 96 * 2 ** 20;

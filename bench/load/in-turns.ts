@@ -2,11 +2,11 @@
  * Contenders measured in turns, each several times, so that a drift of the machine affects all of them alike. Also the
  * figures made of such turns: a rate with its spread and percentiles, and a ratio taken turn by turn.
  */
-import { must } from '../../src/base/errors/assert.js';
-import { runClosedLoop, type LoopResult } from './closed-loop.js';
-import { median, quantity, type Figure } from '../report/figure.js';
-import { percentilesOf } from './latency.js';
-import { WarmUp } from './warm-up.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { runClosedLoop, type LoopResult } from './closed-loop.ts';
+import { median, quantity, type Figure } from '../report/figure.ts';
+import { percentilesOf } from './latency.ts';
+import { WarmUp } from './warm-up.ts';
 
 export interface Turns {
   readonly rounds: number;

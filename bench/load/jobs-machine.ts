@@ -1,8 +1,8 @@
 /** A definition with a `Map` of records that have five fields. */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { must } from '../../src/base/errors/assert.js';
-import { defineStateMachine } from '../../src/definitions/state-machine.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { defineStateMachine } from '../../src/definitions/state-machine.ts';
 
 export const jobsMachine = new URL('./jobs-machine.js', import.meta.url);
 

@@ -1,6 +1,6 @@
 /** The write that most benchmarks measure: a leader change. Each is valid, however many are in flight. */
-import { must } from '../../src/base/errors/assert.js';
-import type { MetadataStore } from '../../src/index.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { MetadataStore } from '../../src/index.ts';
 
 const REPLICATION_FACTOR = 3;
 const BROKERS = [1, 2, 3, 4, 5, 6];

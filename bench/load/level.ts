@@ -1,5 +1,5 @@
 /** Decides whether the cost of an operation has stopped changing, from a series of short runs. Pure. */
-import { median, sum } from '../report/figure.js';
+import { median, sum } from '../report/figure.ts';
 
 /** One run of a warm-up. */
 export interface Sample {

@@ -2,9 +2,9 @@
  * The writes of a busy cluster, in random order over many topics. Each is valid, however many are in flight. The shares
  * are our own choice: consumers commit far more often than partitions change, and topics come and go in every test.
  */
-import { must } from '../../src/base/errors/assert.js';
-import type { MetadataStore } from '../../src/index.js';
-import { createRandom, drawInteger } from '../../src/base/random/random.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { MetadataStore } from '../../src/index.ts';
+import { createRandom, drawInteger } from '../../src/base/random/random.ts';
 
 const REPLICATION_FACTOR = 3;
 const GROUPS = 200;

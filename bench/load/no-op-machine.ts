@@ -1,5 +1,5 @@
 /** A state machine that does nothing, so that only the replication of a write is measured. */
-import type { StateMachine } from '../../src/index.js';
+import type { StateMachine } from '../../src/index.ts';
 
 export const name = 'no-op';
 

@@ -1,5 +1,5 @@
 /** The cheapest write: 128 bytes that a state machine ignores, so that only replication is measured. */
-import { startCluster, type Cluster, type ClusterOptions } from '../../src/index.js';
+import { startCluster, type Cluster, type ClusterOptions } from '../../src/index.ts';
 
 export const opaqueEntry = new Uint8Array(128).fill(0x78);
 export const noOpMachine = new URL('./no-op-machine.js', import.meta.url);

@@ -3,7 +3,7 @@
  * laid end to end. Its memory does not depend on the number of operations.
  */
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
-import { recordMs } from './latency.js';
+import { recordMs } from './latency.ts';
 
 /** The operations that have ended in one interval. */
 export interface TimelinePoint {

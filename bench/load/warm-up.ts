@@ -1,8 +1,8 @@
 /** The default warm-up: short unmeasured runs until the cost is level, the state keeps growing, or time is up. */
-import { realClock, type Clock } from './clock.js';
-import type { LoopResult } from './closed-loop.js';
-import type { GrowthWatch } from './growth.js';
-import { isLevel, maySpeedUp, type Sample } from './level.js';
+import { realClock, type Clock } from './clock.ts';
+import type { LoopResult } from './closed-loop.ts';
+import type { GrowthWatch } from './growth.ts';
+import { isLevel, maySpeedUp, type Sample } from './level.ts';
 
 const RUN_MS = 250;
 const MIN_WARM_UP_MS = 3_000;

@@ -4,7 +4,7 @@
  */
 import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import type { Figure } from '../report/figure.js';
+import type { Figure } from '../report/figure.ts';
 
 /** Debian installs servers in folders that are not on the PATH of most users. */
 const serverFolders = ['/usr/local/sbin', '/usr/sbin'];

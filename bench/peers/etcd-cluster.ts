@@ -3,9 +3,9 @@
  * and reads are linearizable, as by default.
  */
 import type * as etcd3 from 'etcd3';
-import { etcdArguments, etcdEnvironment, staticMembers } from './etcd-members.js';
-import { findFreePorts } from './free-ports.js';
-import { ServerProcesses, untilListening } from './server-processes.js';
+import { etcdArguments, etcdEnvironment, staticMembers } from './etcd-members.ts';
+import { findFreePorts } from './free-ports.ts';
+import { ServerProcesses, untilListening } from './server-processes.ts';
 
 const members = 3;
 

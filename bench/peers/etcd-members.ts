@@ -1,6 +1,6 @@
 /** The arguments and environment of `etcd` for a static cluster on loopback. */
 import { join } from 'node:path';
-import { must } from '../../src/base/errors/assert.js';
+import { must } from '../../src/base/errors/assert.ts';
 
 /** Flags of `etcd` by name, without the leading dashes. */
 export type EtcdFlags = Readonly<Record<string, string>>;

@@ -3,18 +3,18 @@
  * a key there and an opaque entry here. Both stay up and warm, and get their load in turns. etcd is driven through its
  * own Go client. Without Go it is driven through the Node client `etcd3`, which then limits its rates.
  */
-import { must } from '../../src/base/errors/assert.js';
-import { startCluster } from '../../src/index.js';
-import { checkSyncsReachDisk, withDataDir } from '../load/data-dir.js';
-import { median, quantity, type Figure } from '../report/figure.js';
-import { contender, countText, inTurns, inTurnsByClients, turnsBesidePeer, type Contender } from '../load/in-turns.js';
-import { leaderChanges, registerBrokers } from '../load/leader-changes.js';
-import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.js';
-import { findProgram, importInstalled, notInstalled } from './availability.js';
-import { startEtcd, type EtcdCluster, type InstalledEtcd } from './etcd-cluster.js';
-import { buildGoProgram, startGoPeer, type GoProgram } from './go-program.js';
-import { compareRates, withServers } from './side-by-side.js';
-import { startFloor } from '../floor.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { startCluster } from '../../src/index.ts';
+import { checkSyncsReachDisk, withDataDir } from '../load/data-dir.ts';
+import { median, quantity, type Figure } from '../report/figure.ts';
+import { contender, countText, inTurns, inTurnsByClients, turnsBesidePeer, type Contender } from '../load/in-turns.ts';
+import { leaderChanges, registerBrokers } from '../load/leader-changes.ts';
+import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.ts';
+import { findProgram, importInstalled, notInstalled } from './availability.ts';
+import { startEtcd, type EtcdCluster, type InstalledEtcd } from './etcd-cluster.ts';
+import { buildGoProgram, startGoPeer, type GoProgram } from './go-program.ts';
+import { compareRates, withServers } from './side-by-side.ts';
+import { startFloor } from '../floor.ts';
 
 const keyCount = 1000;
 const manyClients = 1024;

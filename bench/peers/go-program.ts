@@ -3,11 +3,11 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { loopResultOf } from '../load/closed-loop.js';
-import { histogramOf } from '../load/latency.js';
-import type { Contender } from '../load/in-turns.js';
-import { startLineProgram } from '../load/line-program.js';
-import { findProgram } from './availability.js';
+import { loopResultOf } from '../load/closed-loop.ts';
+import { histogramOf } from '../load/latency.ts';
+import type { Contender } from '../load/in-turns.ts';
+import { startLineProgram } from '../load/line-program.ts';
+import { findProgram } from './availability.ts';
 
 const BUILD_MS = 600_000;
 const SOURCE = fileURLToPath(new URL('../../../bench/peers/go', import.meta.url));

@@ -2,8 +2,8 @@
  * Conclave beside etcd-io/raft and hashicorp/raft. Each has three nodes in one process, with logs in memory. The nodes
  * of the libraries share their memory and pass pointers, where Conclave's threads exchange copies.
  */
-import { startCluster } from '../../src/index.js';
-import { withDataDir } from '../load/data-dir.js';
+import { startCluster } from '../../src/index.ts';
+import { withDataDir } from '../load/data-dir.ts';
 import {
   contender,
   countText,
@@ -13,12 +13,12 @@ import {
   ratios,
   turnsBesidePeer,
   type Contender,
-} from '../load/in-turns.js';
-import { leaderChanges, registerBrokers } from '../load/leader-changes.js';
-import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.js';
-import type { Figure } from '../report/figure.js';
-import { notInstalled } from './availability.js';
-import { buildGoProgram, startGoPeer } from './go-program.js';
+} from '../load/in-turns.ts';
+import { leaderChanges, registerBrokers } from '../load/leader-changes.ts';
+import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.ts';
+import type { Figure } from '../report/figure.ts';
+import { notInstalled } from './availability.ts';
+import { buildGoProgram, startGoPeer } from './go-program.ts';
 
 const LIBRARIES = ['etcd-io/raft', 'hashicorp/raft'] as const;
 const CLIENT_COUNTS = [256, 1];

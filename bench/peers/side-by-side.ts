@@ -3,11 +3,11 @@
  * run is warmed up first. CPU time counts all processes that take part, so it stays comparable on a machine with other
  * load.
  */
-import type { ChartPoint } from '../report/chart-list.js';
-import type { LoopResult } from '../load/closed-loop.js';
-import { median, quantity, type Figure } from '../report/figure.js';
-import { rateFigure, rateOf, ratios, type Contender } from '../load/in-turns.js';
-import type { ServerProcesses } from './server-processes.js';
+import type { ChartPoint } from '../report/chart-list.ts';
+import type { LoopResult } from '../load/closed-loop.ts';
+import { median, quantity, type Figure } from '../report/figure.ts';
+import { rateFigure, rateOf, ratios, type Contender } from '../load/in-turns.ts';
+import type { ServerProcesses } from './server-processes.ts';
 
 /** `cpuUs` is the CPU time of all of Conclave, or of the peer's client. */
 export interface Run extends LoopResult {

@@ -3,14 +3,14 @@
  * it shows what batching gains. With one it shows what a write costs beyond the single conditional transaction that it
  * consists of. A definition's commands are measured in the same turns.
  */
-import { connectStateMachine, connectStore } from '../../src/index.js';
-import { contender, countText, inTurns, medianFigure, medianOf, rateFigure, rateOf, ratios } from '../load/in-turns.js';
-import jobs, { jobsMachine } from '../load/jobs-machine.js';
-import type { Figure } from '../report/figure.js';
-import { leaderChanges, registerBrokers } from '../load/leader-changes.js';
-import { opaqueEntry } from '../load/opaque-entries.js';
-import { findProgram, importInstalled, notInstalled } from './availability.js';
-import { startEtcd, type EtcdCluster } from './etcd-cluster.js';
+import { connectStateMachine, connectStore } from '../../src/index.ts';
+import { contender, countText, inTurns, medianFigure, medianOf, rateFigure, rateOf, ratios } from '../load/in-turns.ts';
+import jobs, { jobsMachine } from '../load/jobs-machine.ts';
+import type { Figure } from '../report/figure.ts';
+import { leaderChanges, registerBrokers } from '../load/leader-changes.ts';
+import { opaqueEntry } from '../load/opaque-entries.ts';
+import { findProgram, importInstalled, notInstalled } from './availability.ts';
+import { startEtcd, type EtcdCluster } from './etcd-cluster.ts';
 
 const manyClients = 256;
 const keyCount = 1000;

@@ -1,11 +1,11 @@
 /**
  * Decides which figures make which chart. Pure: it takes the results, and returns the SVG of each chart that shows any.
  */
-import { barChartTexts, chartTexts, type ChartName } from './chart-list.js';
-import type { Answer } from './compare.js';
-import { isMeasured } from './figure.js';
-import { drawBars, type BarGroup } from './svg-bars.js';
-import { drawLines, type Line } from './svg-lines.js';
+import { barChartTexts, chartTexts, type ChartName } from './chart-list.ts';
+import type { Answer } from './compare.ts';
+import { isMeasured } from './figure.ts';
+import { drawBars, type BarGroup } from './svg-bars.ts';
+import { drawLines, type Line } from './svg-lines.ts';
 
 interface Dot extends Readonly<Record<'x' | 'y', number>> {
   readonly chart: ChartName;

@@ -2,7 +2,7 @@
  * Compares an earlier run with this one, figure by figure, and finds the figures that got worse by more than a
  * threshold, and beyond the spread of their repeats. Pure.
  */
-import type { Figure } from './figure.js';
+import type { Figure } from './figure.ts';
 
 /** A figure and the benchmark that it comes from. */
 export interface Answer extends Figure {

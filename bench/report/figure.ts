@@ -2,8 +2,8 @@
  * A measured figure and its goal. Types and formatting only: every benchmark of this folder returns figures, and
  * `run.ts` prints them as tables.
  */
-import type { ChartBar, ChartLine, ChartPoint } from './chart-list.js';
-import { latencyText, type Latency } from '../load/latency.js';
+import type { ChartBar, ChartLine, ChartPoint } from './chart-list.ts';
+import { latencyText, type Latency } from '../load/latency.ts';
 
 type Unit = 'ms' | 'µs' | 'ns' | 'ops/s' | 'MB/s' | 'x' | '%' | 'MB' | 'kB' | 'B' | 'entries' | 'calls';
 

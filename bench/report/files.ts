@@ -1,13 +1,13 @@
 /** The files of `--json`, `--csv`, `--compare` and `--charts`. */
 import { closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { messageOf } from '../../src/base/errors/errors.js';
-import { isObject } from '../../src/base/input/objects.js';
-import { readTextFile } from '../../src/cli/input/text-file.js';
-import type { Measurement } from '../harness/types.js';
-import { UsageError } from '../settings.js';
-import type { Answer } from './compare.js';
-import type { Circumstances } from './machine.js';
+import { messageOf } from '../../src/base/errors/errors.ts';
+import { isObject } from '../../src/base/input/objects.ts';
+import { readTextFile } from '../../src/cli/input/text-file.ts';
+import type { Measurement } from '../harness/types.ts';
+import { UsageError } from '../settings.ts';
+import type { Answer } from './compare.ts';
+import type { Circumstances } from './machine.ts';
 
 export interface SavedRun extends Circumstances {
   readonly figures: readonly Answer[];

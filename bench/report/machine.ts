@@ -4,7 +4,7 @@
  */
 import { availableParallelism, cpus, loadavg, totalmem } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
-import { packageVersion } from '../../src/base/versions/package-version.js';
+import { packageVersion } from '../../src/base/versions/package-version.ts';
 
 export interface Circumstances {
   readonly startedAt: string;

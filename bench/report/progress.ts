@@ -2,8 +2,8 @@
  * Progress on stderr. The suite's is estimated from the time that each question usually takes, since a question that
  * reported its own progress would have to stop measuring.
  */
-import { oneLine } from '../../src/base/text/printable.js';
-import type { WarmUpProgress } from '../load/warm-up.js';
+import { oneLine } from '../../src/base/text/printable.ts';
+import type { WarmUpProgress } from '../load/warm-up.ts';
 
 interface Screen {
   readonly isTTY?: boolean;

@@ -2,8 +2,8 @@
  * Ratios as groups of bars in SVG text. The axis is logarithmic and each bar starts at 1, so a loss points to the left.
  * Pure.
  */
-import { quantity } from './figure.js';
-import { colourOf, legendEntry, picture, round, scale, text, width } from './svg.js';
+import { quantity } from './figure.ts';
+import { colourOf, legendEntry, picture, round, scale, text, width } from './svg.ts';
 
 export interface BarGroup {
   readonly name: string;

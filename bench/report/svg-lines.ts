@@ -1,5 +1,5 @@
 /** A line chart as SVG text, with a legend above. Pure. */
-import { colourOf, colours, legend, legendEntry, picture, round, scale, text, width } from './svg.js';
+import { colourOf, colours, legend, legendEntry, picture, round, scale, text, width } from './svg.ts';
 
 export interface Line {
   readonly name: string;

@@ -1,9 +1,9 @@
 /** The tables that a run prints: all figures, what has changed, and at the end the goals. */
-import type { Colours } from '../../src/cli/output/screen.js';
-import { table } from '../../src/cli/output/tables.js';
-import { oneLine } from '../../src/base/text/printable.js';
-import type { Answer, Change } from './compare.js';
-import { detailText, goalText, isMeasured, isMet, quantity, reachedText, verdictText } from './figure.js';
+import type { Colours } from '../../src/cli/output/screen.ts';
+import { table } from '../../src/cli/output/tables.ts';
+import { oneLine } from '../../src/base/text/printable.ts';
+import type { Answer, Change } from './compare.ts';
+import { detailText, goalText, isMeasured, isMet, quantity, reachedText, verdictText } from './figure.ts';
 
 export function figureTable(answers: readonly Answer[], colours: Colours): string {
   return table(

@@ -1,13 +1,13 @@
 /** The `conclave` command. Turns words and signals into an exit code. Every error ends here as one line on stderr. */
 
-import { endWithReader } from '../base/platform/closed-output.js';
-import { parseCommandLine, type Request } from './command-line.js';
-import { describeError, ExitCode, exitCodeOf, remark } from './errors.js';
-import { createInterrupts, endBy, type Interrupts } from './interrupts.js';
-import { screenOf } from './output/screen.js';
-import type { Terminal } from './output/terminal.js';
-import { warningInCommandTerms } from './rewording.js';
-import { rewordWarningsWith } from '../base/errors/warn.js';
+import { endWithReader } from '../base/platform/closed-output.ts';
+import { parseCommandLine, type Request } from './command-line.ts';
+import { describeError, ExitCode, exitCodeOf, remark } from './errors.ts';
+import { createInterrupts, endBy, type Interrupts } from './interrupts.ts';
+import { screenOf } from './output/screen.ts';
+import type { Terminal } from './output/terminal.ts';
+import { warningInCommandTerms } from './rewording.ts';
+import { rewordWarningsWith } from '../base/errors/warn.ts';
 
 const LAST_WORK_MS = 500;
 
@@ -61,51 +61,51 @@ async function exitAfterOutput(): Promise<void> {
 async function answer(request: Request, terminal: Terminal, interrupts: Interrupts): Promise<number> {
   switch (request.command) {
     case 'up': {
-      const { up } = await import('./up/up.js');
+      const { up } = await import('./up/up.ts');
       return up(request, terminal);
     }
     case 'up etcd': {
-      const { upOnEtcd } = await import('./up/up-etcd.js');
+      const { upOnEtcd } = await import('./up/up-etcd.ts');
       return upOnEtcd(request, terminal);
     }
     case 'up machine': {
-      const { upMachine } = await import('./up/up-machine.js');
+      const { upMachine } = await import('./up/up-machine.ts');
       return upMachine(request, terminal);
     }
     case 'up detach': {
-      const { detach } = await import('./up/detach.js');
+      const { detach } = await import('./up/detach.ts');
       return detach(request, terminal, (up, own) => answer(up, own, interrupts));
     }
     case 'down': {
-      const { down } = await import('./up/down.js');
+      const { down } = await import('./up/down.ts');
       return down(request, terminal);
     }
     case 'run': {
-      const { run } = await import('./run/run.js');
+      const { run } = await import('./run/run.ts');
       return run(request, terminal, interrupts);
     }
     case 'drill': {
-      const { drill } = await import('./run/drill.js');
+      const { drill } = await import('./run/drill.ts');
       return drill(request, terminal);
     }
     case 'launch': {
-      const { launch } = await import('./launch/launch.js');
+      const { launch } = await import('./launch/launch.ts');
       return launch(request, terminal);
     }
     case 'remote': {
-      const { workRemote } = await import('./remote/work-remote.js');
+      const { workRemote } = await import('./remote/work-remote.ts');
       return workRemote(request, terminal);
     }
     case 'bench':
     case 'simulate': {
-      const { programs, runProgram } = await import('./programs.js');
+      const { programs, runProgram } = await import('./programs.ts');
       return runProgram(programs[request.command], request.flags, terminal.interrupt);
     }
     case 'completion':
       terminal.stdout.write(request.script);
       return ExitCode.ok;
     default: {
-      const { workOffline } = await import('./data/offline.js');
+      const { workOffline } = await import('./data/offline.ts');
       return workOffline(request, terminal);
     }
   }

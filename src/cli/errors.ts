@@ -3,11 +3,11 @@
  * never see a stack trace. Errors of the public API (`ClusterError`) are shown with code and message.
  */
 
-import { ClusterError, messageOf } from '../base/errors/errors.js';
-import { oneLine } from '../base/text/printable.js';
-import { causeOf } from '../base/errors/system-errors.js';
-import type { Screen } from './output/screen.js';
-import { inCommandTerms } from './rewording.js';
+import { ClusterError, messageOf } from '../base/errors/errors.ts';
+import { oneLine } from '../base/text/printable.ts';
+import { causeOf } from '../base/errors/system-errors.ts';
+import type { Screen } from './output/screen.ts';
+import { inCommandTerms } from './rewording.ts';
 
 export const ExitCode = {
   ok: 0,

@@ -3,15 +3,15 @@
  * which is read only when needed, since other users can see the command line.
  */
 
-import { originOf, secretIn } from '../base/input/text-input.js';
+import { originOf, secretIn } from '../base/input/text-input.ts';
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import type { EtcdPlace } from '../index.js';
-import { ClusterError } from '../base/errors/errors.js';
-import { CommandError, ExitCode, usageError } from './errors.js';
-import { readBytes, readTextFile } from './input/text-file.js';
-import { withScheme } from './options.js';
-import { asSentence } from '../base/text/words.js';
-import { inCommandTerms } from './rewording.js';
+import type { EtcdPlace } from '../index.ts';
+import { ClusterError } from '../base/errors/errors.ts';
+import { CommandError, ExitCode, usageError } from './errors.ts';
+import { readBytes, readTextFile } from './input/text-file.ts';
+import { withScheme } from './options.ts';
+import { asSentence } from '../base/text/words.ts';
+import { inCommandTerms } from './rewording.ts';
 
 /** The options as Commander returns them. An option that was not given is undefined. */
 export interface ParsedEtcdOptions {

@@ -1,5 +1,5 @@
 /** Handles signals. The first one ends the work cleanly, and a deliberate second one ends the process at once. */
-import { endBySignal } from '../base/platform/own-signals.js';
+import { endBySignal } from '../base/platform/own-signals.ts';
 
 /**
  * npm forwards a Ctrl-C that the terminal has already sent to this process. Only a later signal counts as a second one.

@@ -7,9 +7,9 @@ import { isIP } from 'node:net';
 import { homedir } from 'node:os';
 import { pathToFileURL } from 'node:url';
 import { InvalidArgumentError, Option } from 'commander';
-import { checkRegions, MAX_LINK_DELAY_MS, type Regions } from '../cluster/options/regions.js';
-import { messageOf } from '../base/errors/errors.js';
-import { MAX_AGE_MS } from '../metadata/ages.js';
+import { checkRegions, MAX_LINK_DELAY_MS, type Regions } from '../cluster/options/regions.ts';
+import { messageOf } from '../base/errors/errors.ts';
+import { MAX_AGE_MS } from '../metadata/ages.ts';
 
 export type OutputFormat = 'table' | 'json';
 

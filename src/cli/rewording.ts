@@ -1,6 +1,6 @@
 /** Exchanges the library's advice for the commands and flags that do the same. An error's `details` say which. */
-import { ADVICE, adviseOnMajority, type MajorityFault } from '../base/errors/advice.js';
-import type { ClusterError } from '../base/errors/errors.js';
+import { ADVICE, adviseOnMajority, type MajorityFault } from '../base/errors/advice.ts';
+import type { ClusterError } from '../base/errors/errors.ts';
 
 type AdviceName = keyof typeof ADVICE;
 

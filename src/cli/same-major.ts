@@ -1,5 +1,5 @@
 /** The one check between releases: those with the same major version only add routes and fields. */
-import { CommandError, ExitCode } from './errors.js';
+import { CommandError, ExitCode } from './errors.ts';
 
 /** Every response of a service has this header, and `/livez` gives one without a token or a change. */
 export const VERSION_HEADER = 'conclave-version';

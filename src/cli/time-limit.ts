@@ -1,11 +1,11 @@
 /** The `--timeout` of a command that starts a cluster. Time in which the process could not run does not count. */
-import { ClusterError } from '../base/errors/errors.js';
-import { Allowance } from '../base/time/allowance.js';
-import { CommandError, ExitCode, isTimeout } from './errors.js';
-import { MAX_TIMEOUT_MS } from './options.js';
-import { formatDuration } from './output/tables.js';
-import { inCommandTerms } from './rewording.js';
-import { asSentence } from '../base/text/words.js';
+import { ClusterError } from '../base/errors/errors.ts';
+import { Allowance } from '../base/time/allowance.ts';
+import { CommandError, ExitCode, isTimeout } from './errors.ts';
+import { MAX_TIMEOUT_MS } from './options.ts';
+import { formatDuration } from './output/tables.ts';
+import { inCommandTerms } from './rewording.ts';
+import { asSentence } from '../base/text/words.ts';
 
 export class TimeLimit {
   /** The wait options for each call of the command. The signal ends the call, so it needs no limit of its own. */

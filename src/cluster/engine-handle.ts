@@ -1,8 +1,8 @@
 /** What `startCluster`, `connectStore` and `connectStateMachine` all return. Types only. */
-import type { ClusterError } from '../base/errors/errors.js';
-import type { HealthProblem } from '../metadata/queries/health.js';
-import type { ClusterEvent } from './events.js';
-import type { ClusterMetrics } from './metrics/metrics.js';
+import type { ClusterError } from '../base/errors/errors.ts';
+import type { HealthProblem } from '../metadata/queries/health.ts';
+import type { ClusterEvent } from './events.ts';
+import type { ClusterMetrics } from './metrics/metrics.ts';
 
 /** The fields that the statuses of both engines have. */
 export interface EngineStatus {

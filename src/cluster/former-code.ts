@@ -1,10 +1,10 @@
 /** Tells the way back when a data folder refuses the code from before its upgrade. */
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ClusterError } from '../base/errors/errors.js';
-import { findBackups, findMark } from '../consensus/storage/backup-names.js';
-import { readMachine } from './machine-name.js';
-import type { ResolvedOptions } from './options/options.js';
+import { ClusterError } from '../base/errors/errors.ts';
+import { findBackups, findMark } from '../consensus/storage/backup-names.ts';
+import { readMachine } from './machine-name.ts';
+import type { ResolvedOptions } from './options/options.ts';
 
 /** Adds the newest saved state to such a refusal. Other errors stay as they are. */
 export async function withSavedState(error: unknown, { files, stateMachine }: ResolvedOptions): Promise<unknown> {

@@ -3,9 +3,9 @@
  * also polls the status: shortly after every change that the host learns of, and at regular intervals, since nothing
  * reports lag or metadata problems. `status.ts` decides what is healthy.
  */
-import type { EventFeed } from './events.js';
-import type { HealthProblem, MetadataHealth } from '../metadata/queries/health.js';
-import { clearTimeout, performance, setTimeout } from '../base/time/real-time.js';
+import type { EventFeed } from './events.ts';
+import type { HealthProblem, MetadataHealth } from '../metadata/queries/health.ts';
+import { clearTimeout, performance, setTimeout } from '../base/time/real-time.ts';
 
 /** The shortest time between two polls, so that a burst of changes causes only one. */
 const MIN_INTERVAL_MS = 100;

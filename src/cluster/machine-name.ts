@@ -1,12 +1,12 @@
 /** The name that ties stored data to a user's state machine, so that one never reads another's data. */
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ClusterError, invalid } from '../base/errors/errors.js';
-import { exportsOf } from '../base/input/module-exports.js';
-import { importNatively } from '../runtime/native-import.js';
-import { locateSyntaxError } from '../runtime/syntax-error.js';
-import type { StateMachineDefinition } from '../definitions/definition.js';
-import { isDefinition, storedNameOf } from '../definitions/calls/methods.js';
+import { ClusterError, invalid } from '../base/errors/errors.ts';
+import { exportsOf } from '../base/input/module-exports.ts';
+import { importNatively } from '../runtime/native-import.ts';
+import { locateSyntaxError } from '../runtime/syntax-error.ts';
+import type { StateMachineDefinition } from '../definitions/definition.ts';
+import { isDefinition, storedNameOf } from '../definitions/calls/methods.ts';
 
 export interface NamedMachine {
   readonly name: string;

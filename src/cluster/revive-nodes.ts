@@ -1,10 +1,10 @@
 /** Heals all links and brings back all nodes, for work that must follow whatever a test has done to them. */
-import { ClusterError } from '../base/errors/errors.js';
-import { remainingMs, type Deadline } from '../consensus/client/waiting.js';
-import type { NodeHandle, RaftCluster } from './cluster.js';
-import type { ClusterHost } from './hosts/cluster-host.js';
-import type { NodeHost } from './hosts/node-host.js';
-import { clusterInternals } from './internals.js';
+import { ClusterError } from '../base/errors/errors.ts';
+import { remainingMs, type Deadline } from '../consensus/client/waiting.ts';
+import type { NodeHandle, RaftCluster } from './cluster.ts';
+import type { ClusterHost } from './hosts/cluster-host.ts';
+import type { NodeHost } from './hosts/node-host.ts';
+import { clusterInternals } from './internals.ts';
 
 /** `work` may be repeated. An attempt may fail because of an election, or a call that the last test left running. */
 export async function onRevivedNodes<Result>(

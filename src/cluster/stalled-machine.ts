@@ -1,6 +1,6 @@
 /** Names the method of a user's state machine that does not return, so that a timeout is not blamed on the engine. */
-import type { Stall } from '../consensus/state-machine/stall-detector.js';
-import { ClusterError } from '../base/errors/errors.js';
+import type { Stall } from '../consensus/state-machine/stall-detector.ts';
+import { ClusterError } from '../base/errors/errors.ts';
 
 /** The `details` of a start that a stall has ended. */
 export interface NamedStall extends Stall {

@@ -1,6 +1,6 @@
 /** Explains a start that has timed out while it waited for its last links. */
-import { ClusterError } from '../base/errors/errors.js';
-import type { LinkHost } from './hosts/link-host.js';
+import { ClusterError } from '../base/errors/errors.ts';
+import type { LinkHost } from './hosts/link-host.ts';
 
 /** Returns the error, with a sentence for each link that is not connected. Call it while the links still run. */
 export async function withUnconnectedLinks(error: unknown, links: readonly LinkHost[]): Promise<unknown> {

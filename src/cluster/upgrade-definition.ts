@@ -1,13 +1,13 @@
 /** Puts the version of a user's definition in force: at the start of a cluster, and for `upgrade()` on etcd. */
-import { toClusterError } from '../base/errors/errors.js';
-import type { Actor } from '../runtime/actor-system.js';
-import type { CallOptions } from '../consensus/client/options.js';
-import { uncounted } from '../consensus/client/uncounted.js';
-import type { Proposer } from '../consensus/client/proposer.js';
-import { MAX_DELAY_MS } from '../consensus/client/start-options.js';
-import { checkDeadline, type StartDeadline } from '../consensus/client/waiting.js';
-import type { Upgrade } from '../definitions/versions/versions.js';
-import type { ClusterActors } from './hosts/cluster-actors.js';
+import { toClusterError } from '../base/errors/errors.ts';
+import type { Actor } from '../runtime/actor-system.ts';
+import type { CallOptions } from '../consensus/client/options.ts';
+import { uncounted } from '../consensus/client/uncounted.ts';
+import type { Proposer } from '../consensus/client/proposer.ts';
+import { MAX_DELAY_MS } from '../consensus/client/start-options.ts';
+import { checkDeadline, type StartDeadline } from '../consensus/client/waiting.ts';
+import type { Upgrade } from '../definitions/versions/versions.ts';
+import type { ClusterActors } from './hosts/cluster-actors.ts';
 
 type Store = Actor<ClusterActors['metadata-store']>;
 
@@ -58,7 +58,7 @@ export async function upgradeAtStart(
 
 async function decodeUpgrade(entry: Uint8Array): Promise<Upgrade> {
   // A static import would load the serializer of definitions with the public API.
-  const { decodeRecord } = await import('../definitions/format.js');
+  const { decodeRecord } = await import('../definitions/format.ts');
   return decodeRecord(entry).values[1] as Upgrade;
 }
 

@@ -1,9 +1,9 @@
 /** Sends requests to the service that delivered this page, and shows its errors. */
-import type { ErrorBody } from '../service/requests/error-response.js';
-import { ADVICE } from '../base/errors/advice.js';
-import { asSentence } from '../base/text/words.js';
-import { encode } from './state/route.js';
-import { authorization } from './token.js';
+import type { ErrorBody } from '../service/requests/error-response.ts';
+import { ADVICE } from '../base/errors/advice.ts';
+import { asSentence } from '../base/text/words.ts';
+import { encode } from './state/route.ts';
+import { authorization } from './token.ts';
 
 /** An error from the service or from the network. */
 export class ApiFailure extends Error {

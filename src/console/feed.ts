@@ -3,12 +3,12 @@
  * automatically, and pauses while the page is hidden.
  */
 import { createParser } from 'eventsource-parser';
-import type { ClusterEvent } from '../index.js';
-import type { DashboardState } from '../service/live/dashboard-state.js';
-import { ApiFailure, ask, read } from './api.js';
-import type { PageEvent } from './state/page-state.js';
-import { findTokenProblem } from './state/token-text.js';
-import { authorization, readToken } from './token.js';
+import type { ClusterEvent } from '../index.ts';
+import type { DashboardState } from '../service/live/dashboard-state.ts';
+import { ApiFailure, ask, read } from './api.ts';
+import type { PageEvent } from './state/page-state.ts';
+import { findTokenProblem } from './state/token-text.ts';
+import { authorization, readToken } from './token.ts';
 
 const PATH = '/v1/events?include=picture,cluster';
 /** States arrive five times a second, so the connection counts as lost after this much silence. */

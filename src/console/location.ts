@@ -1,6 +1,6 @@
 /** Keeps the route in the browser's address, so that reloading, back and forward work. */
 import { useEffect, useState } from 'preact/hooks';
-import { hashOf, readRoute, type Query, type Route } from './state/route.js';
+import { hashOf, readRoute, type Query, type Route } from './state/route.ts';
 
 export function useRoute(): Route {
   const [, setHash] = useState(location.hash);

@@ -1,11 +1,11 @@
 /** Entry point of the live page: shows it, and begins to listen. */
 import { render } from 'preact';
-import { Feed } from './feed.js';
-import { ignoreRepeatedPresses } from './single-press.js';
-import { publish } from './store.js';
-import { keepToken } from './token.js';
-import { App } from './views/app.js';
-import { makeAllTextVisible } from './visible-text.js';
+import { Feed } from './feed.ts';
+import { ignoreRepeatedPresses } from './single-press.ts';
+import { publish } from './store.ts';
+import { keepToken } from './token.ts';
+import { App } from './views/app.tsx';
+import { makeAllTextVisible } from './visible-text.ts';
 
 const feed = new Feed(publish);
 

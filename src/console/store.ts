@@ -1,6 +1,6 @@
 /** Holds the state of the page, and notifies the components of changes, at most once a frame. */
 import { useEffect, useState } from 'preact/hooks';
-import { initialState, withNews, type PageEvent, type PageState } from './state/page-state.js';
+import { initialState, withNews, type PageEvent, type PageState } from './state/page-state.ts';
 
 let state = initialState;
 let isScheduled = false;

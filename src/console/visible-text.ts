@@ -3,7 +3,7 @@
  * that the page renders passes through `visible` here.
  */
 import { options } from 'preact';
-import { visible } from './state/message-text.js';
+import { visible } from './state/message-text.ts';
 
 export function makeAllTextVisible(): void {
   const next = options.vnode?.bind(options);

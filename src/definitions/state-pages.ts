@@ -1,6 +1,6 @@
 /** Reads one page of a collection in a state, for the console's tree. It never reads the whole state. */
 import { inspect } from 'node:util';
-import { hasItems } from './values/items.js';
+import { hasItems } from './values/items.ts';
 
 /** A field name, an array index or a key of a `Map`. Other children are named by their position. */
 export type Step = string | number | { readonly at: number };

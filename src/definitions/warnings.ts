@@ -1,5 +1,5 @@
 /** The warnings of one replica. Each is sent once, however many calls repeat its cause. */
-import type { Warn } from '../consensus/state-machine/state-machine.js';
+import type { Warn } from '../consensus/state-machine/state-machine.ts';
 
 export class Warnings {
   /** The first warning of each cause. */

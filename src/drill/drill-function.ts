@@ -1,18 +1,18 @@
 /** Drills a test that is a function in this process. */
 import { inspect } from 'node:util';
-import type { Cluster } from '../cluster/cluster.js';
-import type { ClusterOptions } from '../cluster/options/options.js';
-import { startCluster } from '../cluster/start-cluster.js';
-import { ClusterError, invalid } from '../base/errors/errors.js';
-import { refuseUnknown } from '../base/input/known-names.js';
-import { Date } from '../base/time/real-time.js';
-import { Crashes } from './crashes.js';
-import { excerptOf } from './output/excerpt.js';
-import { OPTION_NAMES } from './options.js';
-import type { TestEnd } from './runs/test-executor.js';
-import { planText, reportText } from './output/report-text.js';
-import type { DrilledTest, DrillOptions, DrillReport } from './report.js';
-import { runDrill } from './run-drill.js';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { ClusterOptions } from '../cluster/options/options.ts';
+import { startCluster } from '../cluster/start-cluster.ts';
+import { ClusterError, invalid } from '../base/errors/errors.ts';
+import { refuseUnknown } from '../base/input/known-names.ts';
+import { Date } from '../base/time/real-time.ts';
+import { Crashes } from './crashes.ts';
+import { excerptOf } from './output/excerpt.ts';
+import { OPTION_NAMES } from './options.ts';
+import type { TestEnd } from './runs/test-executor.ts';
+import { planText, reportText } from './output/report-text.ts';
+import type { DrilledTest, DrillOptions, DrillReport } from './report.ts';
+import { runDrill } from './run-drill.ts';
 
 export async function drillFunction(test: DrilledTest, given: unknown = {}): Promise<DrillReport & { text: string }> {
   if (typeof test !== 'function')

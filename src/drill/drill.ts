@@ -1,6 +1,6 @@
 /** The library's drills. Their code is loaded on the first call, so programs that do not use them pay nothing. */
-import type { CallDrillOptions, CallDrillReport } from './calls/options.js';
-import type { DrilledTest, DrillOptions, DrillReport } from './report.js';
+import type { CallDrillOptions, CallDrillReport } from './calls/options.ts';
+import type { DrilledTest, DrillOptions, DrillReport } from './report.ts';
 
 /**
  * Runs a passing test again under each fault that applies to it, and resolves with the report, whose `text` is the
@@ -8,7 +8,7 @@ import type { DrilledTest, DrillOptions, DrillReport } from './report.js';
  * it.
  */
 export async function drill(test: DrilledTest, options?: DrillOptions): Promise<DrillReport & { text: string }> {
-  return (await import('./drill-function.js')).drillFunction(test, options);
+  return (await import('./drill-function.ts')).drillFunction(test, options);
 }
 
 /**
@@ -18,5 +18,5 @@ export async function drill(test: DrilledTest, options?: DrillOptions): Promise<
 export async function drillCalls<Prepared = undefined, Result = undefined>(
   options: CallDrillOptions<Prepared, Result>,
 ): Promise<CallDrillReport> {
-  return (await import('./calls/drill-calls.js')).runCallDrill(options);
+  return (await import('./calls/drill-calls.ts')).runCallDrill(options);
 }

@@ -1,12 +1,12 @@
 /** Checks the options of a drill, and fills in the defaults. */
-import { invalid } from '../base/errors/errors.js';
-import { readFlag } from '../consensus/client/options.js';
-import { integer, timeoutOption, signalOption } from '../consensus/client/start-options.js';
-import { FAULTS } from './faults/list.js';
-import { fits } from '../base/text/wildcards.js';
-import { readChoice } from './places/places.js';
-import type { Selection } from './plan/plan.js';
-import type { CommonDrillOptions, DrillProgress } from './report.js';
+import { invalid } from '../base/errors/errors.ts';
+import { readFlag } from '../consensus/client/options.ts';
+import { integer, timeoutOption, signalOption } from '../consensus/client/start-options.ts';
+import { FAULTS } from './faults/list.ts';
+import { fits } from '../base/text/wildcards.ts';
+import { readChoice } from './places/places.ts';
+import type { Selection } from './plan/plan.ts';
+import type { CommonDrillOptions, DrillProgress } from './report.ts';
 
 export interface Options {
   readonly selection: Selection;

@@ -1,8 +1,8 @@
 /** What the clients did in one run of the test, and the drill's queries over it. */
-import type { ClientRequest, DeliveredRange } from '../kafka/broker/faults/recorded-requests.js';
-import type { HelperCall } from '../cluster/kafka/report/call-log.js';
-import type { TopicInfo } from '../metadata/model.js';
-import { EPOCH_HEARTBEATS } from '../kafka/protocol/member-apis.js';
+import type { ClientRequest, DeliveredRange } from '../kafka/broker/faults/recorded-requests.ts';
+import type { HelperCall } from '../cluster/kafka/report/call-log.ts';
+import type { TopicInfo } from '../metadata/model.ts';
+import { EPOCH_HEARTBEATS } from '../kafka/protocol/member-apis.ts';
 
 /** A test as its launcher has marked it. */
 export interface TestSpan {

@@ -1,7 +1,7 @@
 /** The options and the result of a drill. Types only. */
-import type { Finding } from '../kafka/broker/findings/findings.js';
-import type { Cluster } from '../cluster/cluster.js';
-import type { ClusterOptions } from '../cluster/options/options.js';
+import type { Finding } from '../kafka/broker/findings/findings.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { ClusterOptions } from '../cluster/options/options.ts';
 
 export interface CommonDrillOptions {
   /** Disturb only clients with these ids. `*` matches any string. Default: all clients. */

@@ -1,27 +1,27 @@
 /** Runs a drill: two quiet runs, one run for each fault and place, and repetitions of the failures. */
 import { hostname } from 'node:os';
-import { asSentence } from '../base/text/words.js';
-import type { Finding } from '../kafka/broker/findings/findings.js';
-import { ClusterError } from '../base/errors/errors.js';
-import { WakingClock } from './runs/clock.js';
-import { Account } from './evidence/account.js';
-import { earlyCommits } from './evidence/early-commits.js';
-import { runOf } from './evidence/groups.js';
-import type { ServiceClients } from './evidence/output-topics.js';
-import { FAULTS } from './faults/list.js';
-import { fails, gated, hasRunItsCourse, hasStruck, isUnproven } from './verdicts/gate.js';
-import { KnownFailures } from './verdicts/known.js';
-import { QUIET_TIMEOUT_MS, readOptions, type GivenOptions, type Options } from './options.js';
-import { labelOf } from './places/names.js';
-import { clientFilter, planDrill, testOfStep } from './plan/plan.js';
-import type { Namings, Plan, QuietRuns, Selection, Step } from './plan/plan.js';
-import { problemOf, type Advice } from './verdicts/quiet-runs.js';
-import { TestExecutor, type Limits, type ExecutedRun, type TestEnvironment } from './runs/test-executor.js';
-import type { DrillReport, DrillResult } from './report.js';
-import { estimateOf, idOfStep, inRounds, neededFor, shardOf } from './plan/schedule.js';
-import type { Owns } from './service/service.js';
-import { sleep } from '../base/time/sleep.js';
-import { notTried } from './plan/not-tried.js';
+import { asSentence } from '../base/text/words.ts';
+import type { Finding } from '../kafka/broker/findings/findings.ts';
+import { ClusterError } from '../base/errors/errors.ts';
+import { WakingClock } from './runs/clock.ts';
+import { Account } from './evidence/account.ts';
+import { earlyCommits } from './evidence/early-commits.ts';
+import { runOf } from './evidence/groups.ts';
+import type { ServiceClients } from './evidence/output-topics.ts';
+import { FAULTS } from './faults/list.ts';
+import { fails, gated, hasRunItsCourse, hasStruck, isUnproven } from './verdicts/gate.ts';
+import { KnownFailures } from './verdicts/known.ts';
+import { QUIET_TIMEOUT_MS, readOptions, type GivenOptions, type Options } from './options.ts';
+import { labelOf } from './places/names.ts';
+import { clientFilter, planDrill, testOfStep } from './plan/plan.ts';
+import type { Namings, Plan, QuietRuns, Selection, Step } from './plan/plan.ts';
+import { problemOf, type Advice } from './verdicts/quiet-runs.ts';
+import { TestExecutor, type Limits, type ExecutedRun, type TestEnvironment } from './runs/test-executor.ts';
+import type { DrillReport, DrillResult } from './report.ts';
+import { estimateOf, idOfStep, inRounds, neededFor, shardOf } from './plan/schedule.ts';
+import type { Owns } from './service/service.ts';
+import { sleep } from '../base/time/sleep.ts';
+import { notTried } from './plan/not-tried.ts';
 import {
   descriptionOf,
   isBroken,
@@ -30,7 +30,7 @@ import {
   withRun,
   type Background,
   type Trial,
-} from './verdicts/verdict.js';
+} from './verdicts/verdict.ts';
 
 /** What differs between the command and the library. */
 export interface TestRunner extends Advice {

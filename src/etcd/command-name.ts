@@ -1,11 +1,11 @@
 /** Reads the name of a definition's command from the log in etcd, for a replica whose thread cannot respond. */
-import { payloadAt } from '../consensus/raft/entries.js';
-import { openEnvelope } from '../consensus/state-machine/envelope.js';
-import { DEFINED, type DefinedMachine } from '../consensus/state-machine/state-machine.js';
-import type { NamedMachine } from '../cluster/machine-name.js';
-import type { EtcdAccess } from './etcd-access.js';
-import { withEtcdKeys } from './migration/etcd-keys.js';
-import { readBatchFrom } from './migration/state-in-etcd.js';
+import { payloadAt } from '../consensus/raft/entries.ts';
+import { openEnvelope } from '../consensus/state-machine/envelope.ts';
+import { DEFINED, type DefinedMachine } from '../consensus/state-machine/state-machine.ts';
+import type { NamedMachine } from '../cluster/machine-name.ts';
+import type { EtcdAccess } from './etcd-access.ts';
+import { withEtcdKeys } from './migration/etcd-keys.ts';
+import { readBatchFrom } from './migration/state-in-etcd.ts';
 
 /** Null for a state machine with bytes. */
 export async function readCommandName(

@@ -3,12 +3,12 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
-import { must } from '../base/errors/assert.js';
-import { invalid } from '../base/errors/errors.js';
-import { keptFiles } from '../base/input/kept-files.js';
-import { causeOf } from '../base/errors/system-errors.js';
-import { decodeText } from '../base/input/text-input.js';
-import type { GrpcTls } from './grpc-connection.js';
+import { must } from '../base/errors/assert.ts';
+import { invalid } from '../base/errors/errors.ts';
+import { keptFiles } from '../base/input/kept-files.ts';
+import { causeOf } from '../base/errors/system-errors.ts';
+import { decodeText } from '../base/input/text-input.ts';
+import type { GrpcTls } from './grpc-connection.ts';
 
 /** The files are in PEM format. */
 export interface EtcdAccess {

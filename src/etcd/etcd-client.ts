@@ -2,8 +2,8 @@
  * Performs the transactions and the watch of `log/kv.ts`. It uses one endpoint at a time, and moves to the next one if
  * that does not respond. A request that may have been performed is never retried.
  */
-import { must } from '../base/errors/assert.js';
-import { readCredentials, rereadCredentials, type EtcdAccess } from './etcd-access.js';
+import { must } from '../base/errors/assert.ts';
+import { readCredentials, rereadCredentials, type EtcdAccess } from './etcd-access.ts';
 import {
   decodeAlarms,
   decodeStatus,
@@ -17,9 +17,9 @@ import {
   etcdPaths,
   type MemberStatus,
   type WatchResponse,
-} from './etcd-protocol.js';
-import type { KeyChange, KvFailure, Txn, TxnResult } from './log/kv.js';
-import { watchedKeys } from './log/layout.js';
+} from './etcd-protocol.ts';
+import type { KeyChange, KvFailure, Txn, TxnResult } from './log/kv.ts';
+import { watchedKeys } from './log/layout.ts';
 import {
   GrpcConnection,
   GrpcError,
@@ -27,7 +27,7 @@ import {
   ResponseTooLarge,
   type GrpcMetadata,
   type GrpcTls,
-} from './grpc-connection.js';
+} from './grpc-connection.ts';
 
 export interface WatchListener {
   readonly changed: (changes: readonly KeyChange[]) => void;

@@ -1,11 +1,11 @@
 /** The status, metrics and events of a process on etcd, whether it runs the metadata or a user's state machine. */
-import type { EngineHandle } from '../cluster/engine-handle.js';
-import { EventFeed } from '../cluster/events.js';
-import { HealthMonitor } from '../cluster/health-monitor.js';
-import type { MetadataHealth } from '../metadata/queries/health.js';
-import { readFlag, readOptions, readSignal } from '../consensus/client/options.js';
-import type { EtcdHost } from './etcd-host.js';
-import { checkStore, type EtcdStatus } from './etcd-status.js';
+import type { EngineHandle } from '../cluster/engine-handle.ts';
+import { EventFeed } from '../cluster/events.ts';
+import { HealthMonitor } from '../cluster/health-monitor.ts';
+import type { MetadataHealth } from '../metadata/queries/health.ts';
+import { readFlag, readOptions, readSignal } from '../consensus/client/options.ts';
+import type { EtcdHost } from './etcd-host.ts';
+import { checkStore, type EtcdStatus } from './etcd-status.ts';
 
 export type EtcdHandle = EngineHandle<EtcdStatus>;
 

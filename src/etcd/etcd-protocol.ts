@@ -1,6 +1,6 @@
 /** Encodes and decodes the messages of etcd's gRPC API. Keys are sent with a prefix, and returned without it. */
-import type { Comparison, KeyChange, KeyRange, KeyValue, KvOperation, Txn, TxnResult } from './log/kv.js';
-import { decode, encode, type StoredKey } from './etcd-schema.js';
+import type { Comparison, KeyChange, KeyRange, KeyValue, KvOperation, Txn, TxnResult } from './log/kv.ts';
+import { decode, encode, type StoredKey } from './etcd-schema.ts';
 
 export const etcdPaths = {
   alarm: '/etcdserverpb.Maintenance/Alarm',

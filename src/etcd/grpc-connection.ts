@@ -3,8 +3,8 @@
  * the connection ends, so do its calls.
  */
 import http2 from 'node:http2';
-import { clearTimeout, performance, setTimeout } from '../base/time/real-time.js';
-import { causeOf } from '../base/errors/system-errors.js';
+import { clearTimeout, performance, setTimeout } from '../base/time/real-time.ts';
+import { causeOf } from '../base/errors/system-errors.ts';
 
 /** The numbers of the status codes in gRPC. */
 export const GrpcStatus = {

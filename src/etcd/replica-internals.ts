@@ -1,5 +1,5 @@
 /** What the service needs of a state machine on etcd, and its public interface does not offer. */
-import type { CallOptions } from '../consensus/client/options.js';
+import type { CallOptions } from '../consensus/client/options.ts';
 
 type OnWarnings = (warnings: readonly string[]) => void;
 

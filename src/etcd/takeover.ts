@@ -1,10 +1,10 @@
 /** `takeSnapshot({ force: true })`: makes this process the controller, and its state that of the prefix. */
-import { ADVICE } from '../base/errors/advice.js';
-import { invalid } from '../base/errors/errors.js';
-import { MAX_DELAY_MS } from '../consensus/client/start-options.js';
-import { endsBy, type Changes, type Deadline } from '../consensus/client/waiting.js';
-import type { Actor } from '../runtime/actor-system.js';
-import type { EtcdActors } from './etcd-actors.js';
+import { ADVICE } from '../base/errors/advice.ts';
+import { invalid } from '../base/errors/errors.ts';
+import { MAX_DELAY_MS } from '../consensus/client/start-options.ts';
+import { endsBy, type Changes, type Deadline } from '../consensus/client/waiting.ts';
+import type { Actor } from '../runtime/actor-system.ts';
+import type { EtcdActors } from './etcd-actors.ts';
 
 export class Takeover {
   readonly #log: Actor<EtcdActors['etcd-log']>;

@@ -2,14 +2,14 @@
  * The two operations of `cluster.age()`. Messages are aged after the metadata, so that the markers of aborted
  * transactions age too.
  */
-import { has } from '../base/versions/rules.js';
-import { agesIn, agesKey, MAX_AGE_MS, withMark, type AgedMetadata, type AgeMark } from './ages.js';
-import { malformed, type OperationResult } from './operation-result.js';
-import { listGroups } from './groups/group-image.js';
-import { expireGroup } from './groups/retention.js';
-import { eachTopicRecord, findPartition, type ImageDraft, type TopicRecord } from './image.js';
-import type { InputReader } from './input-reader.js';
-import { MAX_LEADER_EPOCH, MAX_PARTITIONS_PER_TOPIC } from './limits.js';
+import { has } from '../base/versions/rules.ts';
+import { agesIn, agesKey, MAX_AGE_MS, withMark, type AgedMetadata, type AgeMark } from './ages.ts';
+import { malformed, type OperationResult } from './operation-result.ts';
+import { listGroups } from './groups/group-image.ts';
+import { expireGroup } from './groups/retention.ts';
+import { eachTopicRecord, findPartition, type ImageDraft, type TopicRecord } from './image.ts';
+import type { InputReader } from './input-reader.ts';
+import { MAX_LEADER_EPOCH, MAX_PARTITIONS_PER_TOPIC } from './limits.ts';
 import {
   isOfOlderRules,
   messageAgesIn,
@@ -17,14 +17,14 @@ import {
   UNBOUNDED,
   withMessageMark,
   type MessageMark,
-} from './message-ages.js';
-import type { PartitionInfo, ResourceSettings } from './model.js';
-import type { OperationContext, OperationHandler } from './operation-handler.js';
-import { findSettings, listSettings } from './settings/resource-settings.js';
-import { putSettings, removeSettings } from './settings/settings-operations.js';
-import { topicIdOf } from './topic-id.js';
-import { forgetExpiredIds } from './transactions/expiry.js';
-import { abortLateTransactions } from './transactions/transaction-handlers.js';
+} from './message-ages.ts';
+import type { PartitionInfo, ResourceSettings } from './model.ts';
+import type { OperationContext, OperationHandler } from './operation-handler.ts';
+import { findSettings, listSettings } from './settings/resource-settings.ts';
+import { putSettings, removeSettings } from './settings/settings-operations.ts';
+import { topicIdOf } from './topic-id.ts';
+import { forgetExpiredIds } from './transactions/expiry.ts';
+import { abortLateTransactions } from './transactions/transaction-handlers.ts';
 
 export function ageMetadata(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationResult {
   const ms = input.integer('ms', 1, MAX_AGE_MS);

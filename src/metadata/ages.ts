@@ -2,9 +2,9 @@
  * Tracks what `cluster.age()` has aged. Stored timestamps never change. Instead, each call leaves a mark, and offsets,
  * transactions and logins from before the mark count as older. `message-ages.ts` has the marks for messages.
  */
-import { settingsKey, type ResourceSettings } from './model.js';
-import type { Image, ReadableImage } from './image.js';
-import { findSettings } from './settings/resource-settings.js';
+import { settingsKey, type ResourceSettings } from './model.ts';
+import type { Image, ReadableImage } from './image.ts';
+import { findSettings } from './settings/resource-settings.ts';
 
 /** A thousand years. */
 export const MAX_AGE_MS = 31_557_600_000_000;

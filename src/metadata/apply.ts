@@ -3,10 +3,10 @@
  * changes nothing. The time comes from the operation's timestamp, or else is the latest time in the image. The
  * placement seed also comes from the operation, and defaults to 0. The index comes from the log.
  */
-import { assert } from '../base/errors/assert.js';
-import type { ErrorValue } from '../base/errors/errors.js';
-import { addPartitions } from './partitions/add-partitions.js';
-import { malformed, rejected, type OperationResult } from './operation-result.js';
+import { assert } from '../base/errors/assert.ts';
+import type { ErrorValue } from '../base/errors/errors.ts';
+import { addPartitions } from './partitions/add-partitions.ts';
+import { malformed, rejected, type OperationResult } from './operation-result.ts';
 import {
   beginControlledShutdown,
   fenceBroker,
@@ -15,20 +15,20 @@ import {
   registerBroker,
   unregisterBroker,
   updateBroker,
-} from './broker-operations.js';
-import { advanceOffsets, clearMetadata } from './clear.js';
-import { conditionalWrite } from './conditional-write.js';
-import { electLeaders } from './partitions/election-operations.js';
-import { GROUP_HANDLERS } from './groups/group-handlers.js';
-import { copyOfDraft, draftOf } from './image-draft.js';
-import { emptyImage, type Image, type ImageDraft } from './image.js';
-import { InputReader } from './input-reader.js';
-import { alterIsr } from './partitions/isr-operations.js';
-import { MAX_PLACEMENT_SEED } from './limits.js';
-import { decodeOperation } from './operation-codec.js';
-import type { OperationContext, OperationHandler } from './operation-handler.js';
-import { OPERATION_RULES } from './operation-rules.js';
-import type { OperationType } from './operations.js';
+} from './broker-operations.ts';
+import { advanceOffsets, clearMetadata } from './clear.ts';
+import { conditionalWrite } from './conditional-write.ts';
+import { electLeaders } from './partitions/election-operations.ts';
+import { GROUP_HANDLERS } from './groups/group-handlers.ts';
+import { copyOfDraft, draftOf } from './image-draft.ts';
+import { emptyImage, type Image, type ImageDraft } from './image.ts';
+import { InputReader } from './input-reader.ts';
+import { alterIsr } from './partitions/isr-operations.ts';
+import { MAX_PLACEMENT_SEED } from './limits.ts';
+import { decodeOperation } from './operation-codec.ts';
+import type { OperationContext, OperationHandler } from './operation-handler.ts';
+import { OPERATION_RULES } from './operation-rules.ts';
+import type { OperationType } from './operations.ts';
 import {
   createPartition,
   createPartitions,
@@ -36,21 +36,21 @@ import {
   updateLeader,
   updatePartition,
   updateReplicas,
-} from './partitions/partition-operations.js';
-import { alterReassignments } from './partitions/reassignment-operations.js';
-import { beginAfterRecovery, uniqueIndex } from './recovery.js';
-import { indexesOf, type Indexes } from './indexes.js';
-import { followReplicas } from './partitions/follow-replicas.js';
-import { resetMetadata } from './reset.js';
-import { alterSettings, clearSettings } from './settings/settings-operations.js';
-import { alterTopicConfigs, updateTopic } from './settings/topic-config-operations.js';
-import { createTopic, createTopics, deleteTopic } from './topic-operations.js';
-import { TRANSACTION_HANDLERS } from './transactions/transaction-handlers.js';
-import { has, NEWEST_RULES, RULES } from '../base/versions/rules.js';
-import { noteGroups, reserveRecords } from './offsets-topic/state-operations.js';
-import { ageMessages, ageMetadata, bindingOlderAges } from './age-operations.js';
-import { WIDEST_SETTINGS } from './settings/cluster-settings.js';
-import { alterShareOffsets, writeShareState } from './groups/share/share-state.js';
+} from './partitions/partition-operations.ts';
+import { alterReassignments } from './partitions/reassignment-operations.ts';
+import { beginAfterRecovery, uniqueIndex } from './recovery.ts';
+import { indexesOf, type Indexes } from './indexes.ts';
+import { followReplicas } from './partitions/follow-replicas.ts';
+import { resetMetadata } from './reset.ts';
+import { alterSettings, clearSettings } from './settings/settings-operations.ts';
+import { alterTopicConfigs, updateTopic } from './settings/topic-config-operations.ts';
+import { createTopic, createTopics, deleteTopic } from './topic-operations.ts';
+import { TRANSACTION_HANDLERS } from './transactions/transaction-handlers.ts';
+import { has, NEWEST_RULES, RULES } from '../base/versions/rules.ts';
+import { noteGroups, reserveRecords } from './offsets-topic/state-operations.ts';
+import { ageMessages, ageMetadata, bindingOlderAges } from './age-operations.ts';
+import { WIDEST_SETTINGS } from './settings/cluster-settings.ts';
+import { alterShareOffsets, writeShareState } from './groups/share/share-state.ts';
 
 const HANDLERS: Readonly<Record<OperationType, OperationHandler>> = {
   register_broker: bindingOlderAges(registerBroker),

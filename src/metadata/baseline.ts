@@ -2,25 +2,25 @@
  * The topics and settings that `reset_metadata` and `clear_metadata` put back: how they are taken from an image, read
  * and restored.
  */
-import { must } from '../base/errors/assert.js';
-import { has } from '../base/versions/rules.js';
-import { beginOn } from './broker-states.js';
-import { addTopic, changeTopic, putPartitions } from './image-draft.js';
-import { collisionKey, findCollision, findPartition, findTopic, listBrokers, listTopicRecords } from './image.js';
-import type { Image, ImageDraft, TopicRecord } from './image.js';
-import type { InputReader } from './input-reader.js';
-import { MAX_BROKER_ID, MAX_REPLICAS_PER_OPERATION } from './limits.js';
-import { defaultTopicConfig, type PartitionInfo, type ResourceSettings, type TopicConfig } from './model.js';
-import type { OperationContext } from './operation-handler.js';
-import { checkRegistered } from './partitions/assignment.js';
-import { newPartition } from './partitions/partition.js';
-import { isLasting, listSettings } from './settings/resource-settings.js';
-import { putSettings, readSettings } from './settings/settings-operations.js';
-import { equalConfigs, isFromSnapshot, mergeConfig } from './settings/topic-config.js';
-import { conflictIn } from './settings/topic-config-rules.js';
-import { makeTopicId } from './topic-id.js';
-import { nextModifiedAt } from './topic-time.js';
-import { readFirstLeaderEpoch, readTopicName, readTopicShape } from './topic-operations.js';
+import { must } from '../base/errors/assert.ts';
+import { has } from '../base/versions/rules.ts';
+import { beginOn } from './broker-states.ts';
+import { addTopic, changeTopic, putPartitions } from './image-draft.ts';
+import { collisionKey, findCollision, findPartition, findTopic, listBrokers, listTopicRecords } from './image.ts';
+import type { Image, ImageDraft, TopicRecord } from './image.ts';
+import type { InputReader } from './input-reader.ts';
+import { MAX_BROKER_ID, MAX_REPLICAS_PER_OPERATION } from './limits.ts';
+import { defaultTopicConfig, type PartitionInfo, type ResourceSettings, type TopicConfig } from './model.ts';
+import type { OperationContext } from './operation-handler.ts';
+import { checkRegistered } from './partitions/assignment.ts';
+import { newPartition } from './partitions/partition.ts';
+import { isLasting, listSettings } from './settings/resource-settings.ts';
+import { putSettings, readSettings } from './settings/settings-operations.ts';
+import { equalConfigs, isFromSnapshot, mergeConfig } from './settings/topic-config.ts';
+import { conflictIn } from './settings/topic-config-rules.ts';
+import { makeTopicId } from './topic-id.ts';
+import { nextModifiedAt } from './topic-time.ts';
+import { readFirstLeaderEpoch, readTopicName, readTopicShape } from './topic-operations.ts';
 
 export interface MetadataBaseline {
   readonly topics: readonly BaselineTopic[];

@@ -2,9 +2,9 @@
  * The status of a broker as the rules for partitions need it: active, draining or fenced. 'dead' and 'unreachable'
  * count as fenced. 'draining' is Kafka's controlled shutdown.
  */
-import type { ReadableImage } from './image.js';
-import { findBroker } from './image.js';
-import type { BrokerInfo } from './model.js';
+import type { ReadableImage } from './image.ts';
+import { findBroker } from './image.ts';
+import type { BrokerInfo } from './model.ts';
 
 /** An active broker may lead partitions and be in sync. */
 export function isActive({ status }: Pick<BrokerInfo, 'status'>): boolean {

@@ -4,17 +4,17 @@
  * a leader. Replicas on a fenced broker are offline. The cost depends only on the number of the broker's own
  * partitions.
  */
-import { must } from '../base/errors/assert.js';
-import { brokerStates, isActive, isFenced } from './broker-states.js';
-import type { ImageDraft } from './image.js';
-import { findBroker, findTopic } from './image.js';
-import { putBroker, removeBroker } from './image-draft.js';
-import { electionOf } from './partitions/elections.js';
-import type { BrokerInfo, PartitionInfo } from './model.js';
-import type { OperationContext } from './operation-handler.js';
-import type { ChangeContext, PartitionTarget, RenewedReplica } from './partitions/change-and-elect.js';
-import { changeAndElect } from './partitions/change-and-elect.js';
-import { writePartitions } from './partitions/partition-operations.js';
+import { must } from '../base/errors/assert.ts';
+import { brokerStates, isActive, isFenced } from './broker-states.ts';
+import type { ImageDraft } from './image.ts';
+import { findBroker, findTopic } from './image.ts';
+import { putBroker, removeBroker } from './image-draft.ts';
+import { electionOf } from './partitions/elections.ts';
+import type { BrokerInfo, PartitionInfo } from './model.ts';
+import type { OperationContext } from './operation-handler.ts';
+import type { ChangeContext, PartitionTarget, RenewedReplica } from './partitions/change-and-elect.ts';
+import { changeAndElect } from './partitions/change-and-elect.ts';
+import { writePartitions } from './partitions/partition-operations.ts';
 
 /** Adds the broker, or replaces its record. Only this function may change a broker's status. */
 export function placeBroker(draft: ImageDraft, broker: BrokerInfo, context: OperationContext): void {

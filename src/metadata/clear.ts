@@ -1,22 +1,22 @@
 /** The two operations of `cluster.clear()`. They do what a reset does, but keep what connected clients depend on. */
-import { has } from '../base/versions/rules.js';
-import { malformed, type OperationResult } from './operation-result.js';
-import { readBaseline } from './baseline.js';
-import { refusePartition } from './groups/commit.js';
-import { findGroup, listGroups, putGroup, putOffsets, removeGroup } from './groups/group-image.js';
-import { readGroupId } from './groups/group-input.js';
-import { findOffset, type CommittedOffset } from './groups/offsets.js';
-import { removeOffsetsOfTopic } from './groups/retention.js';
-import { eachTopicRecord, type ImageDraft } from './image.js';
-import type { InputReader } from './input-reader.js';
-import { MAX_OFFSETS_PER_COMMIT } from './limits.js';
-import type { OperationContext } from './operation-handler.js';
-import { readTopicPartition } from './partitions/partition-operations.js';
-import { removeTopics } from './reset.js';
-import { removeSettings } from './settings/settings-operations.js';
-import { eachTransaction } from './transactions/transaction-image.js';
-import { decodeDeliveries, decodeRuns } from './groups/share/stored-deliveries.js';
-import { dropPending } from './transactions/pending-commits.js';
+import { has } from '../base/versions/rules.ts';
+import { malformed, type OperationResult } from './operation-result.ts';
+import { readBaseline } from './baseline.ts';
+import { refusePartition } from './groups/commit.ts';
+import { findGroup, listGroups, putGroup, putOffsets, removeGroup } from './groups/group-image.ts';
+import { readGroupId } from './groups/group-input.ts';
+import { findOffset, type CommittedOffset } from './groups/offsets.ts';
+import { removeOffsetsOfTopic } from './groups/retention.ts';
+import { eachTopicRecord, type ImageDraft } from './image.ts';
+import type { InputReader } from './input-reader.ts';
+import { MAX_OFFSETS_PER_COMMIT } from './limits.ts';
+import type { OperationContext } from './operation-handler.ts';
+import { readTopicPartition } from './partitions/partition-operations.ts';
+import { removeTopics } from './reset.ts';
+import { removeSettings } from './settings/settings-operations.ts';
+import { eachTransaction } from './transactions/transaction-image.ts';
+import { decodeDeliveries, decodeRuns } from './groups/share/stored-deliveries.ts';
+import { dropPending } from './transactions/pending-commits.ts';
 
 export function clearMetadata(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const topics = readNames(input, 'topics');

@@ -1,5 +1,5 @@
 /** Distinguishes requests for the leader's controller from metadata queries. */
-import type { ControllerRequestType } from './queries/queries.js';
+import type { ControllerRequestType } from './queries/queries.ts';
 
 const TYPES: Readonly<Record<ControllerRequestType, true>> = {
   broker_heartbeat: true,

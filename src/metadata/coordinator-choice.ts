@@ -1,8 +1,8 @@
 /** Chooses the coordinator of a group or transactional id. Brokers and the controller make the same choice. */
-import { hashOf } from './buckets.js';
-import type { Image } from './image.js';
-import { settingsKey, type BrokerInfo } from './model.js';
-import { coordinatorResource, type CoordinatorKind } from './settings/resource-settings.js';
+import { hashOf } from './buckets.ts';
+import type { Image } from './image.ts';
+import { settingsKey, type BrokerInfo } from './model.ts';
+import { coordinatorResource, type CoordinatorKind } from './settings/resource-settings.ts';
 
 /** The cluster's first brokers, whether they started with its nodes or were added together afterwards. */
 export type InitialIds = Pick<readonly number[], 'includes'>;

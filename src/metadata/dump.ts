@@ -1,11 +1,11 @@
 /** The whole image as plain data: the result of the `metadata` query, and the groups with their offsets. */
-import { toClusterMetadata } from './queries/answer-query.js';
-import { listGroups } from './groups/group-image.js';
-import { plainGroup, type PlainGroup } from './groups/group-record.js';
-import type { CommittedOffset } from './groups/offsets.js';
-import { listOffsets } from './groups/offsets.js';
-import type { Image } from './image.js';
-import type { ClusterMetadata } from './model.js';
+import { toClusterMetadata } from './queries/answer-query.ts';
+import { listGroups } from './groups/group-image.ts';
+import { plainGroup, type PlainGroup } from './groups/group-record.ts';
+import type { CommittedOffset } from './groups/offsets.ts';
+import { listOffsets } from './groups/offsets.ts';
+import type { Image } from './image.ts';
+import type { ClusterMetadata } from './model.ts';
 
 export interface MetadataDump extends ClusterMetadata {
   /** Keyed by id. Absent if there are no groups. */

@@ -1,15 +1,15 @@
 /**
  * The digest of an image: a hash of its buckets' digests. Each of those is computed once, since buckets are immutable.
  */
-import { canonicalJson } from '../consensus/state-machine/canonical-json.js';
-import { digestOf } from '../consensus/state-machine/digest.js';
-import { compareCodeUnits } from './code-units.js';
-import { plainGroup, type Group, type GroupRecord } from './groups/group-record.js';
-import { eachShard, SHARDS, type OffsetTable } from './groups/offsets.js';
-import type { Image, TopicRecord } from './image.js';
-import { listPartitionsOf } from './image.js';
-import type { BrokerInfo } from './model.js';
-import type { Transaction } from './transactions/transaction.js';
+import { canonicalJson } from '../consensus/state-machine/canonical-json.ts';
+import { digestOf } from '../consensus/state-machine/digest.ts';
+import { compareCodeUnits } from './code-units.ts';
+import { plainGroup, type Group, type GroupRecord } from './groups/group-record.ts';
+import { eachShard, SHARDS, type OffsetTable } from './groups/offsets.ts';
+import type { Image, TopicRecord } from './image.ts';
+import { listPartitionsOf } from './image.ts';
+import type { BrokerInfo } from './model.ts';
+import type { Transaction } from './transactions/transaction.ts';
 
 /** In a small cluster most buckets are empty. Computed on first use, so that a start loads no hash functions. */
 let emptyBucket: string | undefined;

@@ -1,7 +1,7 @@
 /** The indexes that a state machine derives from its image, so that an operation need not scan all records. */
-import { OffsetIndex } from './groups/offset-index.js';
-import type { ReadableImage, RecordChange } from './image.js';
-import { ReplicaIndex } from './partitions/replica-index.js';
+import { OffsetIndex } from './groups/offset-index.ts';
+import type { ReadableImage, RecordChange } from './image.ts';
+import { ReplicaIndex } from './partitions/replica-index.ts';
 
 export interface Indexes {
   readonly replicas: ReplicaIndex;

@@ -3,8 +3,8 @@
  * placeholder. Callers check `problem` before they use any value. So nothing throws, and no operation is read only in
  * part.
  */
-import { isObject } from '../base/input/objects.js';
-import { NEWEST_RULES } from '../base/versions/rules.js';
+import { isObject } from '../base/input/objects.ts';
+import { NEWEST_RULES } from '../base/versions/rules.ts';
 
 /** Strings longer than this are described by their length in error messages. */
 const SHOWN_LENGTH = 40;

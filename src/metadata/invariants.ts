@@ -2,15 +2,15 @@
  * The conditions that must hold for every image, and between one image and the next. Tests check them after each
  * operation. Unchanged parts are not checked again.
  */
-import { checkReassignment } from './partitions/assignment.js';
-import { brokerStates } from './broker-states.js';
-import { findGenerationProblem, findRecordProblem } from './groups/group-invariants.js';
-import { findGroup } from './groups/group-image.js';
-import type { Image, TopicRecord } from './image.js';
-import { findBroker, findTopic, listBrokers, listPartitionsOf, PARTITIONS_PER_CHUNK } from './image.js';
-import type { PartitionInfo } from './model.js';
-import { partitionId } from './model.js';
-import { indexesOf, type Indexes } from './indexes.js';
+import { checkReassignment } from './partitions/assignment.ts';
+import { brokerStates } from './broker-states.ts';
+import { findGenerationProblem, findRecordProblem } from './groups/group-invariants.ts';
+import { findGroup } from './groups/group-image.ts';
+import type { Image, TopicRecord } from './image.ts';
+import { findBroker, findTopic, listBrokers, listPartitionsOf, PARTITIONS_PER_CHUNK } from './image.ts';
+import type { PartitionInfo } from './model.ts';
+import { partitionId } from './model.ts';
+import { indexesOf, type Indexes } from './indexes.ts';
 
 export type MetadataRule =
   | 'leader in the ISR'

@@ -2,8 +2,8 @@
  * Work on a whole image, divided into small parts. It yields after each part, so that the caller can handle writes in
  * between. The image does not change meanwhile.
  */
-import type { Buckets } from './buckets.js';
-import { compareCodeUnits } from './code-units.js';
+import type { Buckets } from './buckets.ts';
+import { compareCodeUnits } from './code-units.ts';
 
 export type LongWork<Result> = Generator<null, Result, void>;
 

@@ -2,8 +2,8 @@
  * Tracks how much `cluster.age()` has aged a partition's messages. An offset may be reused after a wipe, an unclean
  * election or a restore, but never in the same leader epoch. So a mark has both an offset and an epoch.
  */
-import { agesIn, MAX_MARKS } from './ages.js';
-import type { ResourceSettings } from './model.js';
+import { agesIn, MAX_MARKS } from './ages.ts';
+import type { ResourceSettings } from './model.ts';
 
 /** The messages before the offset `before` that were written up to the leader epoch `lastEpoch` are older by `ms`. */
 export type MessageMark = readonly [before: number, lastEpoch: number, ms: number];

@@ -2,14 +2,14 @@
  * The changes of an operation, record by record, for watchers. Only the records themselves are kept, so that events
  * cost nothing until someone reads them. `image-draft.ts` collects them.
  */
-import { must, unreachable } from '../base/errors/assert.js';
-import type { GroupSide, PlainGroup } from './groups/group-record.js';
-import { plainGroup } from './groups/group-record.js';
-import type { CommittedOffset } from './groups/offsets.js';
-import type { RecordChange, Replaced, TopicRecord } from './image.js';
-import { listPartitionsOf } from './image.js';
-import type { BrokerInfo, PartitionInfo, TopicInfo } from './model.js';
-import { partitionId } from './model.js';
+import { must, unreachable } from '../base/errors/assert.ts';
+import type { GroupSide, PlainGroup } from './groups/group-record.ts';
+import { plainGroup } from './groups/group-record.ts';
+import type { CommittedOffset } from './groups/offsets.ts';
+import type { RecordChange, Replaced, TopicRecord } from './image.ts';
+import { listPartitionsOf } from './image.ts';
+import type { BrokerInfo, PartitionInfo, TopicInfo } from './model.ts';
+import { partitionId } from './model.ts';
 
 export interface RecordEvent<Kind extends string, Kept> {
   readonly kind: Kind;

@@ -5,7 +5,7 @@
  * They are those of a program that manages partitions itself, through the store's `updateLeader`, `updateIsr` and
  * `updateReplicas`. The brokers send none of them: their operations, such as commits of offsets, are objects.
  */
-import type { OperationData } from './operations.js';
+import type { OperationData } from './operations.ts';
 
 type ListedType = 'update_leader' | 'update_isr' | 'update_replica_list';
 type Listed = { readonly [Type in ListedType]: readonly (keyof OperationData[Type])[] };

@@ -1,8 +1,8 @@
 /** What the handler of an operation receives, and what it must promise. */
-import type { OperationResult } from './operation-result.js';
-import type { ImageDraft } from './image.js';
-import type { InputReader } from './input-reader.js';
-import type { Indexes } from './indexes.js';
+import type { OperationResult } from './operation-result.ts';
+import type { ImageDraft } from './image.ts';
+import type { InputReader } from './input-reader.ts';
+import type { Indexes } from './indexes.ts';
 
 /** The context from the operation's log entry. */
 export interface OperationContext {

@@ -2,7 +2,7 @@
  * The result of an operation or query as plain data, which crosses threads and is kept for retried requests. A
  * rejection is a result too.
  */
-import type { ErrorCode, ErrorValue } from '../base/errors/errors.js';
+import type { ErrorCode, ErrorValue } from '../base/errors/errors.ts';
 
 export type OperationResult<Value = unknown> = { readonly value: Value } | { readonly error: ErrorValue };
 

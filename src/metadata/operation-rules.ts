@@ -3,8 +3,8 @@
  * release refuses a log with newer rules, but under rules that it knows it would skip the operation, and so lose an
  * acknowledged write.
  */
-import type { RuleName } from '../base/versions/rules.js';
-import type { OperationType } from './operations.js';
+import type { RuleName } from '../base/versions/rules.ts';
+import type { OperationType } from './operations.ts';
 
 export const OPERATION_RULES: Readonly<Record<OperationType, RuleName>> = {
   register_broker: 'firstOperations',

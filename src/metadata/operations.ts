@@ -6,11 +6,11 @@
  * input gives InvalidArgument as the result, without throwing (`apply.ts`). Changes of missing records give
  * TopicNotFound or PartitionNotFound.
  */
-import type { MetadataBaseline } from './baseline.js';
-import type { GroupOperationData } from './groups/operations.js';
-import type { ResetMetadata } from './reset.js';
-import type { AlterSettings } from './settings/resource-settings.js';
-import type { TransactionOperationData } from './transactions/operations.js';
+import type { MetadataBaseline } from './baseline.ts';
+import type { GroupOperationData } from './groups/operations.ts';
+import type { ResetMetadata } from './reset.ts';
+import type { AlterSettings } from './settings/resource-settings.ts';
+import type { TransactionOperationData } from './transactions/operations.ts';
 import type {
   BrokerChange,
   BrokerResources,
@@ -20,10 +20,10 @@ import type {
   NewTopic,
   PartitionChange,
   TopicConfig,
-} from './model.js';
-import type { ReserveRecords } from './offsets-topic/state.js';
-import type { AgeMessages, AgeMetadata } from './ages.js';
-import type { ShareStateOperationData } from './groups/share/state-operations.js';
+} from './model.ts';
+import type { ReserveRecords } from './offsets-topic/state.ts';
+import type { AgeMessages, AgeMetadata } from './ages.ts';
+import type { ShareStateOperationData } from './groups/share/state-operations.ts';
 
 /**
  * Result: the BrokerInfo. The new broker is alive, its times are the operation's timestamp, and its epoch is the

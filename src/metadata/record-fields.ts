@@ -1,5 +1,5 @@
 /** Every field of a broker, a topic and a partition. The compiler demands a row for each. */
-import type { BrokerInfo, PartitionInfo, TopicInfo } from './model.js';
+import type { BrokerInfo, PartitionInfo, TopicInfo } from './model.ts';
 
 /**
  * `defining`: an object with all of these fields is a whole record. `computed`: reads show a later value than the log

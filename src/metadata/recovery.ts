@@ -3,13 +3,13 @@
  * registrations of brokers. But the epochs and ids from that time still exist in the logs of brokers and in the memory
  * of clients. To avoid assigning them again, a recovery writes `begin_after_recovery` if brokers store messages.
  */
-import type { OperationResult } from './operation-result.js';
-import type { ImageDraft } from './image.js';
-import { listPartitionsOf, listTopicRecords } from './image.js';
-import { putPartitions } from './image-draft.js';
-import type { InputReader } from './input-reader.js';
-import type { OperationContext } from './operation-handler.js';
-import { revisePartition } from './partitions/partition.js';
+import type { OperationResult } from './operation-result.ts';
+import type { ImageDraft } from './image.ts';
+import { listPartitionsOf, listTopicRecords } from './image.ts';
+import { putPartitions } from './image-draft.ts';
+import type { InputReader } from './input-reader.ts';
+import type { OperationContext } from './operation-handler.ts';
+import { revisePartition } from './partitions/partition.ts';
 
 /** More than the number of lost entries. Producer ids are multiples of an index, and stay exact for 32 recoveries. */
 const LOST_INDEXES = 2 ** 28;

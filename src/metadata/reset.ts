@@ -2,21 +2,21 @@
  * `reset_metadata`: removes all topics, groups, transactions and settings. It is one operation, so that no client can
  * join or commit in the middle. Members and producers from before are unknown afterwards, which fences them.
  */
-import { has } from '../base/versions/rules.js';
-import { malformed, type OperationResult } from './operation-result.js';
-import { readBaseline, type MetadataBaseline } from './baseline.js';
-import { compareCodeUnits } from './code-units.js';
-import { listGroups, removeGroup } from './groups/group-image.js';
-import { removeBroker, removeTopic } from './image-draft.js';
-import { eachTopicRecord, listBrokers, listPartitionsOf, type ImageDraft, type TopicRecord } from './image.js';
-import type { InputReader } from './input-reader.js';
-import { MAX_BROKER_ID, MAX_BROKERS_PER_OPERATION } from './limits.js';
-import type { OperationContext } from './operation-handler.js';
-import { settingsKey } from './model.js';
-import { OFFSETS_TOPIC_KEY } from './offsets-topic/state.js';
-import { emptyOffsetsTopic } from './offsets-topic/state-operations.js';
-import { removeSettings } from './settings/settings-operations.js';
-import { eachTransaction } from './transactions/transaction-image.js';
+import { has } from '../base/versions/rules.ts';
+import { malformed, type OperationResult } from './operation-result.ts';
+import { readBaseline, type MetadataBaseline } from './baseline.ts';
+import { compareCodeUnits } from './code-units.ts';
+import { listGroups, removeGroup } from './groups/group-image.ts';
+import { removeBroker, removeTopic } from './image-draft.ts';
+import { eachTopicRecord, listBrokers, listPartitionsOf, type ImageDraft, type TopicRecord } from './image.ts';
+import type { InputReader } from './input-reader.ts';
+import { MAX_BROKER_ID, MAX_BROKERS_PER_OPERATION } from './limits.ts';
+import type { OperationContext } from './operation-handler.ts';
+import { settingsKey } from './model.ts';
+import { OFFSETS_TOPIC_KEY } from './offsets-topic/state.ts';
+import { emptyOffsetsTopic } from './offsets-topic/state-operations.ts';
+import { removeSettings } from './settings/settings-operations.ts';
+import { eachTransaction } from './transactions/transaction-image.ts';
 
 /** Result: null. */
 export interface ResetMetadata {

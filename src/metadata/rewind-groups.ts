@@ -2,12 +2,12 @@
  * A snapshot has no messages, so after a restore the logs of Conclave's own brokers begin again at offset 0. A group
  * would skip new messages if it kept its offsets, and also without any, if its consumers start at `latest`.
  */
-import { listGroups, putMembers, putOffsets } from './groups/group-image.js';
-import { withoutLeavers } from './groups/group-types.js';
-import { listOffsets, type CommittedOffset } from './groups/offsets.js';
-import { draftOf, writeDraft } from './image-draft.js';
-import { findBroker, findPartition, findTopic, type Image } from './image.js';
-import { changeTransaction, listWithOffsets } from './transactions/transaction-image.js';
+import { listGroups, putMembers, putOffsets } from './groups/group-image.ts';
+import { withoutLeavers } from './groups/group-types.ts';
+import { listOffsets, type CommittedOffset } from './groups/offsets.ts';
+import { draftOf, writeDraft } from './image-draft.ts';
+import { findBroker, findPartition, findTopic, type Image } from './image.ts';
+import { changeTransaction, listWithOffsets } from './transactions/transaction-image.ts';
 
 /** Also removes the members of those groups, so that none commits its former position. `timestamp`: in Unix ms. */
 export function withRewoundGroups(image: Image, timestamp: number): Image {

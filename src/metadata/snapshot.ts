@@ -3,15 +3,15 @@
  * neither side ever holds more than one record as one string. Derived data is left out. Records are read as
  * carefully as operations: one that no operation could have created throws, so that it never breaks a later one.
  */
-import { assert, must } from '../base/errors/assert.js';
-import { canonicalJson, encodeInSlices, readLines } from '../consensus/state-machine/canonical-json.js';
-import { demandKnownRules } from '../base/versions/rules.js';
-import { readBrokerInfo } from './broker-operations.js';
-import { isFenced } from './broker-states.js';
-import { compareCodeUnits } from './code-units.js';
-import type { GroupRecord } from './groups/group-record.js';
-import { groupEntries, offsetEntries, putStoredGroups } from './groups/stored-groups.js';
-import { addTopic, draftOf, putBroker, writeDraft } from './image-draft.js';
+import { assert, must } from '../base/errors/assert.ts';
+import { canonicalJson, encodeInSlices, readLines } from '../consensus/state-machine/canonical-json.ts';
+import { demandKnownRules } from '../base/versions/rules.ts';
+import { readBrokerInfo } from './broker-operations.ts';
+import { isFenced } from './broker-states.ts';
+import { compareCodeUnits } from './code-units.ts';
+import type { GroupRecord } from './groups/group-record.ts';
+import { groupEntries, offsetEntries, putStoredGroups } from './groups/stored-groups.ts';
+import { addTopic, draftOf, putBroker, writeDraft } from './image-draft.ts';
 import {
   emptyImage,
   findBroker,
@@ -23,19 +23,19 @@ import {
   type Image,
   type ImageDraft,
   type TopicRecord,
-} from './image.js';
-import { InputReader } from './input-reader.js';
-import { MAX_BROKER_ID, MAX_PARTITIONS_PER_TOPIC, MAX_STORED_EPOCH } from './limits.js';
-import { sorted, type LongWork } from './long-work.js';
-import { partitionId, type BrokerInfo, type PartitionInfo, type ResourceSettings, type TopicInfo } from './model.js';
-import { checkLeader, checkReassignment, checkSubset } from './partitions/assignment.js';
-import { putStoredSettings } from './settings/settings-operations.js';
-import { conflictIn } from './settings/topic-config-rules.js';
-import { readStoredConfig } from './settings/topic-config.js';
-import { isTopicId } from './topic-id.js';
-import { readTopicName } from './topic-operations.js';
-import { putStoredTransactions } from './transactions/stored-transactions.js';
-import type { Transaction } from './transactions/transaction.js';
+} from './image.ts';
+import { InputReader } from './input-reader.ts';
+import { MAX_BROKER_ID, MAX_PARTITIONS_PER_TOPIC, MAX_STORED_EPOCH } from './limits.ts';
+import { sorted, type LongWork } from './long-work.ts';
+import { partitionId, type BrokerInfo, type PartitionInfo, type ResourceSettings, type TopicInfo } from './model.ts';
+import { checkLeader, checkReassignment, checkSubset } from './partitions/assignment.ts';
+import { putStoredSettings } from './settings/settings-operations.ts';
+import { conflictIn } from './settings/topic-config-rules.ts';
+import { readStoredConfig } from './settings/topic-config.ts';
+import { isTopicId } from './topic-id.ts';
+import { readTopicName } from './topic-operations.ts';
+import { putStoredTransactions } from './transactions/stored-transactions.ts';
+import type { Transaction } from './transactions/transaction.ts';
 
 /** Contains groups, and the epochs of brokers and partitions. */
 const FORMAT = 2;

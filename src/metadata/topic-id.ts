@@ -2,8 +2,8 @@
  * The ids of topics, which distinguish a topic from an earlier one of the same name. They are computed from the name
  * and the place in the log at which the topic was created, so that all nodes agree.
  */
-import type { TopicInfo } from './model.js';
-import { hashOf } from './buckets.js';
+import type { TopicInfo } from './model.ts';
+import { hashOf } from './buckets.ts';
 
 const SEEDS = [0x811c_9dc5, 0x1b87_3593] as const;
 const TWO_TO_32 = 2 ** 32;

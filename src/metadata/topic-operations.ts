@@ -2,18 +2,18 @@
  * Creates topics, with partitions that the cluster places, that are given, or that are created later, and deletes
  * topics with all their partitions.
  */
-import type { ErrorValue } from '../base/errors/errors.js';
-import { counted } from '../base/text/words.js';
-import { isObject } from '../base/input/objects.js';
-import { has } from '../base/versions/rules.js';
-import { malformed, rejected, type OperationResult } from './operation-result.js';
-import { checkCount } from './partitions/assignment.js';
-import { beginOn } from './broker-states.js';
-import { beginAsGiven, readGivenPlace } from './partitions/given-partition.js';
-import { removeOffsetsOfTopic } from './groups/retention.js';
-import { addTopic, removeTopic } from './image-draft.js';
-import { findCollision, findTopic, type ImageDraft, type ReadableImage } from './image.js';
-import { InputReader } from './input-reader.js';
+import type { ErrorValue } from '../base/errors/errors.ts';
+import { counted } from '../base/text/words.ts';
+import { isObject } from '../base/input/objects.ts';
+import { has } from '../base/versions/rules.ts';
+import { malformed, rejected, type OperationResult } from './operation-result.ts';
+import { checkCount } from './partitions/assignment.ts';
+import { beginOn } from './broker-states.ts';
+import { beginAsGiven, readGivenPlace } from './partitions/given-partition.ts';
+import { removeOffsetsOfTopic } from './groups/retention.ts';
+import { addTopic, removeTopic } from './image-draft.ts';
+import { findCollision, findTopic, type ImageDraft, type ReadableImage } from './image.ts';
+import { InputReader } from './input-reader.ts';
 import {
   MAX_BROKER_ID,
   MAX_NAME_LENGTH,
@@ -21,14 +21,14 @@ import {
   MAX_REPLICAS_PER_OPERATION,
   MAX_REPLICATION_FACTOR,
   MAX_TOPICS_PER_OPERATION,
-} from './limits.js';
-import { CLUSTER_METADATA_TOPIC, type GivenPlace, type Strategy, type TopicInfo } from './model.js';
-import type { OperationContext } from './operation-handler.js';
-import { newPartition, type BeginningPartition } from './partitions/partition.js';
-import { placeReplicas, type PlacementRequest } from './placement/place-replicas.js';
-import { conflictIn } from './settings/topic-config-rules.js';
-import { initialConfig, mergeConfig } from './settings/topic-config.js';
-import { makeTopicId } from './topic-id.js';
+} from './limits.ts';
+import { CLUSTER_METADATA_TOPIC, type GivenPlace, type Strategy, type TopicInfo } from './model.ts';
+import type { OperationContext } from './operation-handler.ts';
+import { newPartition, type BeginningPartition } from './partitions/partition.ts';
+import { placeReplicas, type PlacementRequest } from './placement/place-replicas.ts';
+import { conflictIn } from './settings/topic-config-rules.ts';
+import { initialConfig, mergeConfig } from './settings/topic-config.ts';
+import { makeTopicId } from './topic-id.ts';
 
 /** The placement of each partition, or who decides it. */
 type WantedAssignment = 'auto' | 'none' | GivenAssignment;

@@ -1,6 +1,6 @@
 /** Resolves a path that a user passed in, and refuses other values. */
 import { resolve } from 'node:path';
-import { invalid } from '../base/errors/errors.js';
+import { invalid } from '../base/errors/errors.ts';
 
 /** Throws `InvalidArgument`. `name`: the argument's name, for the message. */
 export function absolutePath(path: unknown, name: string): string {

@@ -1,7 +1,7 @@
 /** Backs up the present state of a data folder, which it only reads. */
-import { replaceFile, type WrittenFile } from './replace-file.js';
-import { replayInThread, type ReplayConfig, type ReplayThreadOptions } from './replay-thread.js';
-import type { BackupReport } from './write-backup.js';
+import { replaceFile, type WrittenFile } from './replace-file.ts';
+import { replayInThread, type ReplayConfig, type ReplayThreadOptions } from './replay-thread.ts';
+import type { BackupReport } from './write-backup.ts';
 
 export interface BackupSource extends ReplayConfig {
   readonly dataDir: string;

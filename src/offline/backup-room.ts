@@ -1,8 +1,8 @@
 /** Keeps a backup from filling its disk, which the logs of a cluster may share. */
 import { dirname } from 'node:path';
-import type { Disk } from '../consensus/storage/disk.js';
-import { leavesReserve, RESERVED_BYTES } from '../consensus/storage/log-reserve.js';
-import { ClusterError } from '../base/errors/errors.js';
+import type { Disk } from '../consensus/storage/disk.ts';
+import { leavesReserve, RESERVED_BYTES } from '../consensus/storage/log-reserve.ts';
+import { ClusterError } from '../base/errors/errors.ts';
 
 /** Far below the reserve, since backups that run side by side each see the same free space. */
 const PART_BYTES = 256 * 1024;

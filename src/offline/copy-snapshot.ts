@@ -2,13 +2,13 @@
  * Copies a snapshot's content under another header, so that the state of one node becomes that of another node or
  * cluster.
  */
-import type { Disk } from '../consensus/storage/disk.js';
+import type { Disk } from '../consensus/storage/disk.ts';
 import {
   createSnapshotWriter,
   openSnapshotFile,
   type SnapshotFile,
   type SnapshotHeader,
-} from '../consensus/storage/snapshot-files.js';
+} from '../consensus/storage/snapshot-files.ts';
 
 const PART_BYTES = 1 << 20;
 

@@ -2,14 +2,14 @@
  * Reads the entries of a stored log as plain data, even if parts are damaged. It takes no lock: in a folder that is in
  * use, it sees what has been written so far.
  */
-import { payloadAt } from '../consensus/raft/entries.js';
-import { segmentNumbers } from '../consensus/storage/log-segment.js';
-import { createNodeDisk } from '../consensus/storage/node-disk.js';
-import { invalid } from '../base/errors/errors.js';
-import { refuseUnknown } from '../base/input/known-names.js';
-import { absolutePath } from './absolute-path.js';
-import { contentOf, type EntryContent } from './entry-content.js';
-import { entriesOf, readSurvivingLog, type SurvivingLog } from './surviving-log.js';
+import { payloadAt } from '../consensus/raft/entries.ts';
+import { segmentNumbers } from '../consensus/storage/log-segment.ts';
+import { createNodeDisk } from '../consensus/storage/node-disk.ts';
+import { invalid } from '../base/errors/errors.ts';
+import { refuseUnknown } from '../base/input/known-names.ts';
+import { absolutePath } from './absolute-path.ts';
+import { contentOf, type EntryContent } from './entry-content.ts';
+import { entriesOf, readSurvivingLog, type SurvivingLog } from './surviving-log.ts';
 
 export interface DumpOptions {
   /** Reads only this node's log. */

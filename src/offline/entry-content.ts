@@ -1,9 +1,9 @@
 /** Reads the payload of a log entry as plain data. */
-import { decodeOperation } from '../metadata/operation-codec.js';
-import { unpackConfiguration } from '../consensus/raft/configuration.js';
-import { EntryKind } from '../consensus/raft/entries.js';
-import { openEnvelope, openRules, openUnaddressed } from '../consensus/state-machine/envelope.js';
-import { generatedRequestId, uuidOfSession } from '../consensus/state-machine/request-id.js';
+import { decodeOperation } from '../metadata/operation-codec.ts';
+import { unpackConfiguration } from '../consensus/raft/configuration.ts';
+import { EntryKind } from '../consensus/raft/entries.ts';
+import { openEnvelope, openRules, openUnaddressed } from '../consensus/state-machine/envelope.ts';
+import { generatedRequestId, uuidOfSession } from '../consensus/state-machine/request-id.ts';
 
 export interface EntryContent {
   kind: 'noOp' | 'configuration' | 'rules' | 'openSession' | 'write';

@@ -2,15 +2,15 @@
  * Shows what a snapshot file contains. It is read as a node would read it: every block is verified, and every record
  * parsed.
  */
-import { ClusterError, messageOf } from '../base/errors/errors.js';
-import { createMetadataMachine } from '../metadata/metadata-state-machine.js';
-import type { ClusterMetadata } from '../metadata/model.js';
-import { isMetadataSnapshot } from '../metadata/snapshot.js';
-import { corruptLog } from '../consensus/storage/corrupt-log.js';
-import { createNodeDisk } from '../consensus/storage/node-disk.js';
-import { openSnapshotFile } from '../consensus/storage/snapshot-files.js';
-import { absolutePath } from './absolute-path.js';
-import { decodeSnapshot, type SnapshotRecords } from '../consensus/state-machine/replicated-snapshot.js';
+import { ClusterError, messageOf } from '../base/errors/errors.ts';
+import { createMetadataMachine } from '../metadata/metadata-state-machine.ts';
+import type { ClusterMetadata } from '../metadata/model.ts';
+import { isMetadataSnapshot } from '../metadata/snapshot.ts';
+import { corruptLog } from '../consensus/storage/corrupt-log.ts';
+import { createNodeDisk } from '../consensus/storage/node-disk.ts';
+import { openSnapshotFile } from '../consensus/storage/snapshot-files.ts';
+import { absolutePath } from './absolute-path.ts';
+import { decodeSnapshot, type SnapshotRecords } from '../consensus/state-machine/replicated-snapshot.ts';
 
 export interface SnapshotInspection {
   /** An absolute path. */
@@ -43,7 +43,7 @@ export interface SnapshotInspection {
 export async function inspectSnapshot(file: string): Promise<SnapshotInspection> {
   const path = absolutePath(file, 'file');
   // A static import would load the serializer of definitions with the public API.
-  const { versionInSnapshot } = await import('../definitions/snapshots/snapshot.js');
+  const { versionInSnapshot } = await import('../definitions/snapshots/snapshot.ts');
   return inspect(path, versionInSnapshot);
 }
 

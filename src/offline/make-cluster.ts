@@ -14,16 +14,16 @@ import {
   takeNewFolders,
   writeClusterFile,
   type ClusterFile,
-} from '../consensus/storage/data-folder.js';
-import { MAX_NODES } from '../consensus/raft/limits.js';
-import type { Disk } from '../consensus/storage/disk.js';
-import { lockFolder } from '../consensus/storage/folder-lock.js';
-import { createLogFiles } from '../consensus/storage/log-files.js';
-import { createNodeDisk } from '../consensus/storage/node-disk.js';
-import type { SnapshotHeader } from '../consensus/storage/snapshot-files.js';
-import { invalid } from '../base/errors/errors.js';
-import { warn } from '../base/errors/warn.js';
-import { absolutePath } from './absolute-path.js';
+} from '../consensus/storage/data-folder.ts';
+import { MAX_NODES } from '../consensus/raft/limits.ts';
+import type { Disk } from '../consensus/storage/disk.ts';
+import { lockFolder } from '../consensus/storage/folder-lock.ts';
+import { createLogFiles } from '../consensus/storage/log-files.ts';
+import { createNodeDisk } from '../consensus/storage/node-disk.ts';
+import type { SnapshotHeader } from '../consensus/storage/snapshot-files.ts';
+import { invalid } from '../base/errors/errors.ts';
+import { warn } from '../base/errors/warn.ts';
+import { absolutePath } from './absolute-path.ts';
 
 /** What each node begins with: a state, and its index and term in the log. */
 export interface FirstState {

@@ -3,11 +3,11 @@
  * (log matching, paper 5.3). So the log is followed backwards from the end of the best one, and each entry is taken
  * from any node that has it intact.
  */
-import { must } from '../base/errors/assert.js';
-import { sliceRun, type EntryRun } from '../consensus/raft/entries.js';
-import type { LogPosition } from '../consensus/raft/log.js';
-import { endOf, entriesOf, type Stretch, type SurvivingLog } from './surviving-log.js';
-import { assertWholeLog } from './invariants.js';
+import { must } from '../base/errors/assert.ts';
+import { sliceRun, type EntryRun } from '../consensus/raft/entries.ts';
+import type { LogPosition } from '../consensus/raft/log.ts';
+import { endOf, entriesOf, type Stretch, type SurvivingLog } from './surviving-log.ts';
+import { assertWholeLog } from './invariants.ts';
 
 /** Indexes of consecutive entries that no node has intact. */
 export interface Gap {

@@ -1,6 +1,6 @@
 /** Reads the metadata in a data folder while no cluster uses it. Starts no thread and changes no file. */
-import type { ClusterMetadata } from '../metadata/model.js';
-import { readStoredState } from './stored-state.js';
+import type { ClusterMetadata } from '../metadata/model.ts';
+import { readStoredState } from './stored-state.ts';
 
 export interface StoredMetadata {
   /** The node whose files were read. */

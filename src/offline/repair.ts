@@ -4,21 +4,21 @@
  * A repaired node keeps its identity but forgets its vote. Its new term is one in which it cannot have voted for any
  * remaining entry.
  */
-import { configurationsIn } from '../consensus/raft/configuration.js';
-import type { LogPosition } from '../consensus/raft/log.js';
-import type { Configuration } from '../consensus/raft/messages.js';
-import { assert } from '../base/errors/assert.js';
-import { ClusterError } from '../base/errors/errors.js';
-import { makeNewFolder, nodeFolder, takeNewFolders } from '../consensus/storage/data-folder.js';
-import { createLogFiles } from '../consensus/storage/log-files.js';
-import { numberOldFolders } from '../consensus/storage/old-folders.js';
-import { verifiedSnapshot, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
-import type { StorageIdentity } from '../consensus/storage/storage.js';
-import { copySnapshot } from './copy-snapshot.js';
-import { mergeLogs, type MergedLog } from './merge-logs.js';
-import { changeStoredCluster, readStoredNode, type StoredCluster, type StoredNode } from './stored-cluster.js';
-import { startingState } from './stored-state.js';
-import { readSurvivingLog, type SurvivingLog } from './surviving-log.js';
+import { configurationsIn } from '../consensus/raft/configuration.ts';
+import type { LogPosition } from '../consensus/raft/log.ts';
+import type { Configuration } from '../consensus/raft/messages.ts';
+import { assert } from '../base/errors/assert.ts';
+import { ClusterError } from '../base/errors/errors.ts';
+import { makeNewFolder, nodeFolder, takeNewFolders } from '../consensus/storage/data-folder.ts';
+import { createLogFiles } from '../consensus/storage/log-files.ts';
+import { numberOldFolders } from '../consensus/storage/old-folders.ts';
+import { verifiedSnapshot, type FoundSnapshot } from '../consensus/storage/snapshot-files.ts';
+import type { StorageIdentity } from '../consensus/storage/storage.ts';
+import { copySnapshot } from './copy-snapshot.ts';
+import { mergeLogs, type MergedLog } from './merge-logs.ts';
+import { changeStoredCluster, readStoredNode, type StoredCluster, type StoredNode } from './stored-cluster.ts';
+import { startingState } from './stored-state.ts';
+import { readSurvivingLog, type SurvivingLog } from './surviving-log.ts';
 
 export interface RepairReport {
   nodes: RepairedNode[];

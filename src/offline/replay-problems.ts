@@ -1,8 +1,8 @@
 /** The errors for a user's state machine that a tool has run to replay a log. */
-import { describeDifference, type ResultDifference } from '../consensus/state-machine/result-difference.js';
-import { isStateMachineError, isUnsupportedVersion } from '../consensus/state-machine/state-machine.js';
-import { ClusterError, invalid } from '../base/errors/errors.js';
-import { throwAtCaller } from '../base/errors/user-frames.js';
+import { describeDifference, type ResultDifference } from '../consensus/state-machine/result-difference.ts';
+import { isStateMachineError, isUnsupportedVersion } from '../consensus/state-machine/state-machine.ts';
+import { ClusterError, invalid } from '../base/errors/errors.ts';
+import { throwAtCaller } from '../base/errors/user-frames.ts';
 
 /** Turns the failure of a user's method into an error with a code. */
 export function blameMachine(error: unknown): never {

@@ -4,28 +4,28 @@
  */
 import { readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { findMark } from '../consensus/storage/backup-names.js';
-import { isDefinitionName } from '../consensus/storage/data-folder.js';
-import { invalid, messageOf } from '../base/errors/errors.js';
-import { warn } from '../base/errors/warn.js';
-import { refuseUnknown } from '../base/input/known-names.js';
-import type { StateMachineDefinition } from '../definitions/definition.js';
-import { isDefinition, storedNameOf } from '../definitions/calls/methods.js';
-import { joinBytes } from '../consensus/state-machine/canonical-json.js';
-import { createReplicatedState } from '../consensus/state-machine/exactly-once.js';
-import { findMachinePart } from '../consensus/state-machine/replicated-snapshot.js';
-import { createNodeDisk } from '../consensus/storage/node-disk.js';
-import { openSnapshotFile, readSnapshotContent } from '../consensus/storage/snapshot-files.js';
-import { Date } from '../base/time/real-time.js';
-import { assert } from '../base/errors/assert.js';
-import { createMetadataMachine } from '../metadata/metadata-state-machine.js';
-import { withRewoundGroups } from '../metadata/rewind-groups.js';
-import { readSnapshot, writeSnapshot } from '../metadata/snapshot.js';
-import { copySnapshot, saveContent } from './copy-snapshot.js';
-import { inspectSnapshot, type SnapshotInspection } from './inspect-snapshot.js';
-import { DEFAULT_NODES } from '../consensus/raft/limits.js';
-import { checkNodes, makeCluster } from './make-cluster.js';
-import { describeRepeatedIndexes } from './repeated-indexes.js';
+import { findMark } from '../consensus/storage/backup-names.ts';
+import { isDefinitionName } from '../consensus/storage/data-folder.ts';
+import { invalid, messageOf } from '../base/errors/errors.ts';
+import { warn } from '../base/errors/warn.ts';
+import { refuseUnknown } from '../base/input/known-names.ts';
+import type { StateMachineDefinition } from '../definitions/definition.ts';
+import { isDefinition, storedNameOf } from '../definitions/calls/methods.ts';
+import { joinBytes } from '../consensus/state-machine/canonical-json.ts';
+import { createReplicatedState } from '../consensus/state-machine/exactly-once.ts';
+import { findMachinePart } from '../consensus/state-machine/replicated-snapshot.ts';
+import { createNodeDisk } from '../consensus/storage/node-disk.ts';
+import { openSnapshotFile, readSnapshotContent } from '../consensus/storage/snapshot-files.ts';
+import { Date } from '../base/time/real-time.ts';
+import { assert } from '../base/errors/assert.ts';
+import { createMetadataMachine } from '../metadata/metadata-state-machine.ts';
+import { withRewoundGroups } from '../metadata/rewind-groups.ts';
+import { readSnapshot, writeSnapshot } from '../metadata/snapshot.ts';
+import { copySnapshot, saveContent } from './copy-snapshot.ts';
+import { inspectSnapshot, type SnapshotInspection } from './inspect-snapshot.ts';
+import { DEFAULT_NODES } from '../consensus/raft/limits.ts';
+import { checkNodes, makeCluster } from './make-cluster.ts';
+import { describeRepeatedIndexes } from './repeated-indexes.ts';
 
 export interface RestoreOptions<Machine = string> {
   /** The number of voters, 1 to 9. Default: 3. */
@@ -101,8 +101,8 @@ async function checkFields({ file, version }: SnapshotInspection, definition: St
   if (version === undefined)
     throw invalid(`${file} is no snapshot of a definition that this release can read.`, details);
   // A static import would load the serializer of definitions with the public API.
-  const { decodeSnapshot } = await import('../definitions/snapshots/snapshot.js');
-  const { refuseChangedField } = await import('../definitions/versions/versions.js');
+  const { decodeSnapshot } = await import('../definitions/snapshots/snapshot.ts');
+  const { refuseChangedField } = await import('../definitions/versions/versions.ts');
   const snapshot = openSnapshotFile(createNodeDisk(), file);
   try {
     const { offset, length } = findMachinePart(snapshot);

@@ -3,25 +3,25 @@
  * could start. Tools that change the folder lock it. Tools that only read leave no trace there.
  */
 import { existsSync } from 'node:fs';
-import type { EntryRun } from '../consensus/raft/entries.js';
-import type { LogPosition } from '../consensus/raft/log.js';
+import type { EntryRun } from '../consensus/raft/entries.ts';
+import type { LogPosition } from '../consensus/raft/log.ts';
 import {
   presentFolder,
   readClusterFile,
   readIdentity,
   takeNewFolders,
   type ClusterFile,
-} from '../consensus/storage/data-folder.js';
-import type { Disk } from '../consensus/storage/disk.js';
-import { lockFolder, readUnused } from '../consensus/storage/folder-lock.js';
-import { recoverLog, type RecoveredLog } from '../consensus/storage/log-recovery.js';
-import { createNodeDisk } from '../consensus/storage/node-disk.js';
-import { verifiedSnapshot, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
-import type { StorageIdentity } from '../consensus/storage/storage.js';
-import { invalid } from '../base/errors/errors.js';
-import { absolutePath } from './absolute-path.js';
-import { entriesFrom } from './surviving-log.js';
-import { assertWholeLog } from './invariants.js';
+} from '../consensus/storage/data-folder.ts';
+import type { Disk } from '../consensus/storage/disk.ts';
+import { lockFolder, readUnused } from '../consensus/storage/folder-lock.ts';
+import { recoverLog, type RecoveredLog } from '../consensus/storage/log-recovery.ts';
+import { createNodeDisk } from '../consensus/storage/node-disk.ts';
+import { verifiedSnapshot, type FoundSnapshot } from '../consensus/storage/snapshot-files.ts';
+import type { StorageIdentity } from '../consensus/storage/storage.ts';
+import { invalid } from '../base/errors/errors.ts';
+import { absolutePath } from './absolute-path.ts';
+import { entriesFrom } from './surviving-log.ts';
+import { assertWholeLog } from './invariants.ts';
 
 export interface StoredCluster {
   readonly disk: Disk;

@@ -2,15 +2,15 @@
  * Reads what is left of one node's log, whatever is damaged: stretches of entries that the log held when it ended,
  * separated by gaps. It judges nothing. That is done in `merge-logs.ts`.
  */
-import { lastIndexOf, sliceRun, truncateRuns, type EntryRun } from '../consensus/raft/entries.js';
-import type { LogPosition } from '../consensus/raft/log.js';
-import { identitySeed } from '../consensus/storage/checksum.js';
-import type { Disk } from '../consensus/storage/disk.js';
-import type { LogRecord } from '../consensus/storage/log-record.js';
-import { scanLogFiles, type ScannedDamage } from '../consensus/storage/log-scan.js';
-import type { SegmentHeader } from '../consensus/storage/log-segment.js';
-import type { StorageIdentity } from '../consensus/storage/storage.js';
-import { readMarkBeside, readSyncedMark } from '../consensus/storage/synced-mark.js';
+import { lastIndexOf, sliceRun, truncateRuns, type EntryRun } from '../consensus/raft/entries.ts';
+import type { LogPosition } from '../consensus/raft/log.ts';
+import { identitySeed } from '../consensus/storage/checksum.ts';
+import type { Disk } from '../consensus/storage/disk.ts';
+import type { LogRecord } from '../consensus/storage/log-record.ts';
+import { scanLogFiles, type ScannedDamage } from '../consensus/storage/log-scan.ts';
+import type { SegmentHeader } from '../consensus/storage/log-segment.ts';
+import type { StorageIdentity } from '../consensus/storage/storage.ts';
+import { readMarkBeside, readSyncedMark } from '../consensus/storage/synced-mark.ts';
 
 /** Consecutive entries, and the index and term of the entry before them. */
 export interface Stretch {

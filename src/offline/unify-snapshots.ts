@@ -2,12 +2,12 @@
  * Gives all nodes of a definition one state before a start. The snapshots that differ from the chosen one are set
  * aside, so that their nodes adopt it, as they adopt any newer snapshot. Load it late, like `compare-snapshots.ts`.
  */
-import { describeStateDifference } from '../consensus/state-machine/state-difference.js';
-import { presentFolder } from '../consensus/storage/data-folder.js';
-import { newestSnapshot } from '../consensus/storage/snapshot-files.js';
-import { ClusterError } from '../base/errors/errors.js';
-import { compareStoredSnapshots } from './compare-snapshots.js';
-import { contentOf, readStoredNode, type StoredCluster, type StoredNode } from './stored-cluster.js';
+import { describeStateDifference } from '../consensus/state-machine/state-difference.ts';
+import { presentFolder } from '../consensus/storage/data-folder.ts';
+import { newestSnapshot } from '../consensus/storage/snapshot-files.ts';
+import { ClusterError } from '../base/errors/errors.ts';
+import { compareStoredSnapshots } from './compare-snapshots.ts';
+import { contentOf, readStoredNode, type StoredCluster, type StoredNode } from './stored-cluster.ts';
 
 /** Returns the warning, or null if no snapshots differ. Throws `StorageFailed`. */
 export function unifySnapshots(cluster: StoredCluster): string | null {

@@ -1,12 +1,12 @@
 /** Checks the files of a stopped cluster's Raft nodes, without writing and without the user's module. */
 import { existsSync } from 'node:fs';
-import { refuseOrphans } from '../consensus/storage/data-folder.js';
-import { createNodeDisk } from '../consensus/storage/node-disk.js';
-import { ClusterError } from '../base/errors/errors.js';
-import { absolutePath } from './absolute-path.js';
-import { compareStoredSnapshots, type SnapshotDifference } from './compare-snapshots.js';
-import { contentOf, readStoredCluster, readStoredNode, type StoredCluster, type StoredNode } from './stored-cluster.js';
-import { isMajorityOfVoters, startingState } from './stored-state.js';
+import { refuseOrphans } from '../consensus/storage/data-folder.ts';
+import { createNodeDisk } from '../consensus/storage/node-disk.ts';
+import { ClusterError } from '../base/errors/errors.ts';
+import { absolutePath } from './absolute-path.ts';
+import { compareStoredSnapshots, type SnapshotDifference } from './compare-snapshots.ts';
+import { contentOf, readStoredCluster, readStoredNode, type StoredCluster, type StoredNode } from './stored-cluster.ts';
+import { isMajorityOfVoters, startingState } from './stored-state.ts';
 
 export interface FolderReport {
   nodes: VerifiedNode[];

@@ -4,18 +4,18 @@
  */
 import { MessageChannel, type MessagePort, type Transferable } from 'node:worker_threads';
 import { transfer, wrap, type Remote as ComlinkProxy } from 'comlink';
-import { ClusterError, toClusterError } from '../base/errors/errors.js';
-import { warn } from '../base/errors/warn.js';
-import { capitalized } from '../base/text/words.js';
-import { REAL_CLOCK } from '../base/time/clock.js';
-import { endpointOf } from './control-endpoint.js';
-import { endError } from './end-error.js';
-import { keepLoopsInterruptible } from './interruptible-loops.js';
-import { forwardRecords, isTracing, type HostLogger } from './logger.js';
-import { checkNodeVersion } from './node-version.js';
-import { createRemote, type Remote } from './remote.js';
-import type { ActorControl, ActorEnd, ActorPorts, ActorTask, ActorType, ActorWarning } from './task.js';
-import { runInThread, type ActorRun } from './thread-host.js';
+import { ClusterError, toClusterError } from '../base/errors/errors.ts';
+import { warn } from '../base/errors/warn.ts';
+import { capitalized } from '../base/text/words.ts';
+import { REAL_CLOCK } from '../base/time/clock.ts';
+import { endpointOf } from './control-endpoint.ts';
+import { endError } from './end-error.ts';
+import { keepLoopsInterruptible } from './interruptible-loops.ts';
+import { forwardRecords, isTracing, type HostLogger } from './logger.ts';
+import { checkNodeVersion } from './node-version.ts';
+import { createRemote, type Remote } from './remote.ts';
+import type { ActorControl, ActorEnd, ActorPorts, ActorTask, ActorType, ActorWarning } from './task.ts';
+import { runInThread, type ActorRun } from './thread-host.ts';
 
 /** A thread that takes longer to stop its actor is not worth keeping. */
 const RELEASE_TIMEOUT_MS = 3_000;

@@ -1,7 +1,7 @@
 /** Stops the host's clock while a debugger has paused a user's state machine, so that no call times out meanwhile. */
 import { isMainThread, type Worker } from 'node:worker_threads';
-import { clearTimeout, setTimeout, stopClock } from '../base/time/real-time.js';
-import { attachToThreads } from './inspected-threads.js';
+import { clearTimeout, setTimeout, stopClock } from '../base/time/real-time.ts';
+import { attachToThreads } from './inspected-threads.ts';
 
 const CHECK_INTERVAL_MS = 100;
 

@@ -21,8 +21,8 @@ import { createRequire } from 'node:module';
 import { basename, dirname, sep } from 'node:path';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
-import { setTimeout } from '../base/time/real-time.js';
-import { freeMemory } from './free-memory.js';
+import { setTimeout } from '../base/time/real-time.ts';
+import { freeMemory } from './free-memory.ts';
 
 /**
  * V8 compiles a function at its first call, so the code is saved again at each of these ages of a bundle. A later run

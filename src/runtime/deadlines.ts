@@ -3,7 +3,7 @@
  * every message from a leader does, only writes a number. The clock is the thread's own, and is never compared with
  * another's.
  */
-import { clearTimeout, performance, setTimeout } from '../base/time/real-time.js';
+import { clearTimeout, performance, setTimeout } from '../base/time/real-time.ts';
 
 export interface Deadlines<Name extends string> {
   /** Restarts a running timer. */

@@ -1,7 +1,7 @@
 /** The error of a call to an actor that has ended: the thread's own error, and advice on what to do. */
-import { ClusterError, toClusterError, type ErrorCode } from '../base/errors/errors.js';
-import type { ActorEnd } from './task.js';
-import { asSentence, capitalized } from '../base/text/words.js';
+import { ClusterError, toClusterError, type ErrorCode } from '../base/errors/errors.ts';
+import type { ActorEnd } from './task.ts';
+import { asSentence, capitalized } from '../base/text/words.ts';
 
 const RAISE_LIMITS =
   'Raise the process and memory limits (ulimit, cgroup, --max-old-space-size). A smaller cluster needs less, but cannot use the data folder of a larger one.';

@@ -1,5 +1,5 @@
 /** The threads whose actors have stopped cleanly, kept for later actors of the same kind. */
-import { clearTimeout, setTimeout } from '../base/time/real-time.js';
+import { clearTimeout, setTimeout } from '../base/time/real-time.ts';
 
 /** Enough for the largest cluster: nine nodes with their links, nine brokers and a schema registry. */
 export const MAX_IDLE_THREADS = 64;

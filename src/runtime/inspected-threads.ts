@@ -1,6 +1,6 @@
 /** Sends commands of the inspector's protocol to the worker threads of this process. Even a blocked thread responds. */
 import type { Session } from 'node:inspector/promises';
-import { setTimeout } from '../base/time/real-time.js';
+import { setTimeout } from '../base/time/real-time.ts';
 
 /** A thread that has not responded by then gets no further command. */
 const RESPONSE_TIMEOUT_MS = 10_000;

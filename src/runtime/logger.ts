@@ -5,7 +5,7 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { Logger, LoggerOptions, LevelWithSilent } from 'pino';
-import { escapeJson } from '../base/text/printable.js';
+import { escapeJson } from '../base/text/printable.ts';
 
 export type HostLogger = Logger;
 export type LogLevel = LevelWithSilent;

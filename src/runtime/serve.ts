@@ -4,11 +4,11 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import { expose } from 'comlink';
-import { ClusterError, toErrorValue, toThrownError } from '../base/errors/errors.js';
-import { setImmediate } from '../base/time/real-time.js';
-import { endpointOf } from './control-endpoint.js';
-import { createActorLog, type ActorLog } from './logger.js';
-import type { ActorControl, ActorOutcome, ActorTask, ActorType, ActorWarning } from './task.js';
+import { ClusterError, toErrorValue, toThrownError } from '../base/errors/errors.ts';
+import { setImmediate } from '../base/time/real-time.ts';
+import { endpointOf } from './control-endpoint.ts';
+import { createActorLog, type ActorLog } from './logger.ts';
+import type { ActorControl, ActorOutcome, ActorTask, ActorType, ActorWarning } from './task.ts';
 
 export interface ActorContext<Type extends ActorType> {
   readonly instanceId: number;

@@ -1,8 +1,8 @@
 /** The sockets on which a thread serves clients, with or without TLS. */
 import { createServer, type Server, type Socket } from 'node:net';
 import type { TlsOptions, TLSSocket } from 'node:tls';
-import { listen, type Listening } from '../base/platform/listen.js';
-import { freeMemory } from './free-memory.js';
+import { listen, type Listening } from '../base/platform/listen.ts';
+import { freeMemory } from './free-memory.ts';
 
 /** A client that has not finished its TLS handshake by then is disconnected. */
 const HANDSHAKE_TIMEOUT_MS = 10_000;

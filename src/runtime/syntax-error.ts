@@ -1,5 +1,5 @@
 /** Node leaves the file and line of a syntax error in an ES module out of its stack, unless a script throws it. */
-import { causesOf } from '../base/errors/errors.js';
+import { causesOf } from '../base/errors/errors.ts';
 
 /** Throws the error again. If its cause is such a syntax error, that stack now begins with its location. */
 export function locateSyntaxError(error: unknown): never {

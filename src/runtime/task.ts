@@ -2,8 +2,8 @@
  * What the host passes to a thread when it starts an actor. Types only. One task is one run of an actor.
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { ErrorValue, ThrownError } from '../base/errors/errors.js';
-import type { OutputChannel } from './thread-output.js';
+import type { ErrorValue, ThrownError } from '../base/errors/errors.ts';
+import type { OutputChannel } from './thread-output.ts';
 
 /** A row in a table of actors. Each host has its own table, by the actors' file names. */
 export interface ActorType {

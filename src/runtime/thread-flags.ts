@@ -3,7 +3,7 @@
  * and with `--inspect-brk` or `--inspect-wait` it would wait for a debugger of its own.
  */
 import { Worker, type WorkerOptions } from 'node:worker_threads';
-import { messageOf } from '../base/errors/errors.js';
+import { messageOf } from '../base/errors/errors.ts';
 
 export interface ThreadOptions {
   readonly execArgv?: string[];

@@ -1,11 +1,11 @@
 /** The entry point of every thread: runs one actor at a time, and posts that actor's end to the host. */
 import { parentPort } from 'node:worker_threads';
-import { must } from '../base/errors/assert.js';
-import { toThrownError } from '../base/errors/errors.js';
-import { setImmediate } from '../base/time/real-time.js';
-import { createBundleLoader } from './code-cache.js';
-import type { ActorOutcome, ActorTask, ThreadEnd, ThreadOutcome, ThreadTask } from './task.js';
-import { sendOutput } from './thread-output.js';
+import { must } from '../base/errors/assert.ts';
+import { toThrownError } from '../base/errors/errors.ts';
+import { setImmediate } from '../base/time/real-time.ts';
+import { createBundleLoader } from './code-cache.ts';
+import type { ActorOutcome, ActorTask, ThreadEnd, ThreadOutcome, ThreadTask } from './task.ts';
+import { sendOutput } from './thread-output.ts';
 
 interface ActorModule {
   readonly default: (task: ActorTask) => Promise<ActorOutcome>;

@@ -4,7 +4,7 @@ import { createRequire, findPackageJSON } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type * as Jiti from 'jiti';
-import { findCacheRoot } from './code-cache-folder.js';
+import { findCacheRoot } from './code-cache-folder.ts';
 
 const TYPESCRIPT = /\.[cm]?tsx?$/;
 

@@ -2,13 +2,13 @@
  * Serves the routes to a launcher in the same process, without HTTP. Requests and responses are JSON here too, so a
  * test gets the same results from its own cluster as from a borrowed one.
  */
-import { ClusterError } from '../base/errors/errors.js';
-import { clearTimeout, setImmediate, setTimeout } from '../base/time/real-time.js';
-import { checkLength, parseBody } from './requests/body.js';
-import { errorBody, errorStatus, noRoute } from './requests/error-response.js';
-import type { ServiceLimits } from './limits.js';
-import { checkFields, checkHeaders, checkQuery } from './api/parameters.js';
-import type { Context, Route } from './requests/route-table.js';
+import { ClusterError } from '../base/errors/errors.ts';
+import { clearTimeout, setImmediate, setTimeout } from '../base/time/real-time.ts';
+import { checkLength, parseBody } from './requests/body.ts';
+import { errorBody, errorStatus, noRoute } from './requests/error-response.ts';
+import type { ServiceLimits } from './limits.ts';
+import { checkFields, checkHeaders, checkQuery } from './api/parameters.ts';
+import type { Context, Route } from './requests/route-table.ts';
 
 export interface ServiceRequest {
   readonly method: string;

@@ -1,8 +1,8 @@
 /** What every file of routes receives. Types only. */
-import type { Cluster, MetadataStore } from '../index.js';
-import type { ServiceLimits } from './limits.js';
-import type { CallMetrics } from './results/call-metrics.js';
-import type { Served, TestTrace } from './served.js';
+import type { Cluster, MetadataStore } from '../index.ts';
+import type { ServiceLimits } from './limits.ts';
+import type { CallMetrics } from './results/call-metrics.ts';
+import type { Served, TestTrace } from './served.ts';
 
 type Lend = (wanted: Readonly<Record<string, unknown>>, returned: AbortSignal, borrower: string) => Promise<object>;
 

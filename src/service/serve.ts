@@ -1,18 +1,18 @@
 /** `conclave/serve`: the HTTP service of `conclave up`, for a cluster that a program has started itself. */
 /// <reference types="node" preserve="true" />
-import { ClusterError, invalid } from '../base/errors/errors.js';
-import { causeOf, codeOf } from '../base/errors/system-errors.js';
-import { refuseUnknown } from '../base/input/known-names.js';
-import { isObject } from '../base/input/objects.js';
-import { packageVersion } from '../base/versions/package-version.js';
-import { CHECK_SERVICE_START, DESCRIBE_MACHINE } from '../cluster/internals.js';
-import { isEtcd } from '../etcd/is-etcd.js';
-import type { Cluster, ConnectedStateMachine, ConnectedStore } from '../index.js';
-import { clientLimits } from '../consensus/client/limits.js';
-import { findAccessProblem, isToken, parseAllowedHost, type OptionNames } from './access.js';
-import type { ServiceOptions } from './parts.js';
-import type { LoadedMachine, Servable } from './served.js';
-import { startService } from './service.js';
+import { ClusterError, invalid } from '../base/errors/errors.ts';
+import { causeOf, codeOf } from '../base/errors/system-errors.ts';
+import { refuseUnknown } from '../base/input/known-names.ts';
+import { isObject } from '../base/input/objects.ts';
+import { packageVersion } from '../base/versions/package-version.ts';
+import { CHECK_SERVICE_START, DESCRIBE_MACHINE } from '../cluster/internals.ts';
+import { isEtcd } from '../etcd/is-etcd.ts';
+import type { Cluster, ConnectedStateMachine, ConnectedStore } from '../index.ts';
+import { clientLimits } from '../consensus/client/limits.ts';
+import { findAccessProblem, isToken, parseAllowedHost, type OptionNames } from './access.ts';
+import type { ServiceOptions } from './parts.ts';
+import type { LoadedMachine, Servable } from './served.ts';
+import { startService } from './service.ts';
 
 export interface ServeOptions {
   /** An address that other machines can reach needs a `token`. Default: '127.0.0.1'. */

@@ -3,7 +3,7 @@
  * health, counters and events, and either the metadata or a user's state machine. Only the cluster has nodes and links
  * that users can inspect and control.
  */
-import { uncounted } from '../consensus/client/uncounted.js';
+import { uncounted } from '../consensus/client/uncounted.ts';
 import type {
   Cluster,
   ClusterStatus,
@@ -18,9 +18,9 @@ import type {
   GroupOptions,
   MetadataStore,
   RequestRecord,
-} from '../index.js';
-import type { NumberedChaos } from '../cluster/internals.js';
-import type { StateMachineDefinition } from '../definitions/definition.js';
+} from '../index.ts';
+import type { NumberedChaos } from '../cluster/internals.ts';
+import type { StateMachineDefinition } from '../definitions/definition.ts';
 
 /** A user's state machine. */
 export interface LoadedMachine {

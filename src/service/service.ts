@@ -3,20 +3,20 @@
  * makes direct calls never loads the code for HTTP. `routes.ts` contains the routes.
  */
 import { createServer, type Server } from 'node:http';
-import { warn } from '../base/errors/warn.js';
-import { listen, type Listening } from '../base/platform/listen.js';
-import { clearTimeout, performance, setTimeout, withRealTicks } from '../base/time/real-time.js';
-import { versionsOf } from '../definitions/calls/methods.js';
-import { bracketed } from './http/bracketed.js';
-import { directCalls, type SendToService } from './direct-calls.js';
-import { errorBody } from './requests/error-response.js';
-import type { HttpApp } from './http/http-app.js';
-import { serviceLimits, type ServiceLimits } from './limits.js';
-import type { CommonParts, ServiceOptions } from './parts.js';
-import { CallMetrics } from './results/call-metrics.js';
-import { routesOf } from './routes/routes.js';
-import { servedOf, type Servable } from './served.js';
-import { Drain } from './http/drain.js';
+import { warn } from '../base/errors/warn.ts';
+import { listen, type Listening } from '../base/platform/listen.ts';
+import { clearTimeout, performance, setTimeout, withRealTicks } from '../base/time/real-time.ts';
+import { versionsOf } from '../definitions/calls/methods.ts';
+import { bracketed } from './http/bracketed.ts';
+import { directCalls, type SendToService } from './direct-calls.ts';
+import { errorBody } from './requests/error-response.ts';
+import type { HttpApp } from './http/http-app.ts';
+import { serviceLimits, type ServiceLimits } from './limits.ts';
+import type { CommonParts, ServiceOptions } from './parts.ts';
+import { CallMetrics } from './results/call-metrics.ts';
+import { routesOf } from './routes/routes.ts';
+import { servedOf, type Servable } from './served.ts';
+import { Drain } from './http/drain.ts';
 
 export interface Service {
   readonly url: string;
@@ -56,7 +56,7 @@ export async function startService(
   const drain = new Drain();
   let loading: Promise<HttpApp> | undefined;
   const load = (): Promise<HttpApp> =>
-    (loading ??= import('./http/http-app.js').then(({ createHttpApp }) => createHttpApp(parts, routes, drain)));
+    (loading ??= import('./http/http-app.ts').then(({ createHttpApp }) => createHttpApp(parts, routes, drain)));
   const server = createHttpServer(load, parts, drain);
   const listening = await withRealTicks(() => listen(server, options));
   if (options.isUnrefed === true) listening.unref();

@@ -3,11 +3,11 @@
  * its own random sequence, independent of everything else. So a run can be repeated without some of them (`only`) while
  * the others stay the same. This is how a failing seed is shrunk.
  */
-import { must } from '../base/errors/assert.js';
-import { createRandom, drawFraction, type Random } from '../base/random/random.js';
-import { extendDigest } from './digest.js';
-import { schedule } from './event-queue.js';
-import type { Stage } from './world.js';
+import { must } from '../base/errors/assert.ts';
+import { createRandom, drawFraction, type Random } from '../base/random/random.ts';
+import { extendDigest } from './digest.ts';
+import { schedule } from './event-queue.ts';
+import type { Stage } from './world.ts';
 
 const ACTORS = ['nemesis', 'writer', 'reader', 'administrator', 'lastWriter'] as const;
 /** Actors that exist only in seeds with brokers. They are numbered separately, after all others. */

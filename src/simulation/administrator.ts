@@ -2,15 +2,15 @@
  * The simulated operator: adds learners, promotes and removes members, transfers leadership, and replaces a member
  * whose disk was wiped. A reported success must mean that the change is committed, or that another node leads.
  */
-import { drawChance, drawInteger } from '../base/random/random.js';
-import { includesMember, sameMember } from '../consensus/raft/configuration.js';
-import type { Configuration, Member, MembershipChange, RequestResponse } from '../consensus/raft/messages.js';
-import { noteAction, repeat, type Action } from './actions.js';
-import { demand } from './checks/violation.js';
-import { countFault } from './faults.js';
-import type { SimulatedNode } from './simulated-node.js';
-import { deliver } from './inputs.js';
-import { happened, log, type World } from './world.js';
+import { drawChance, drawInteger } from '../base/random/random.ts';
+import { includesMember, sameMember } from '../consensus/raft/configuration.ts';
+import type { Configuration, Member, MembershipChange, RequestResponse } from '../consensus/raft/messages.ts';
+import { noteAction, repeat, type Action } from './actions.ts';
+import { demand } from './checks/violation.ts';
+import { countFault } from './faults.ts';
+import type { SimulatedNode } from './simulated-node.ts';
+import { deliver } from './inputs.ts';
+import { happened, log, type World } from './world.ts';
 
 interface Request {
   readonly position: number;

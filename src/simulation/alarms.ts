@@ -2,7 +2,7 @@
  * The timers of one node, stored as deadlines. Most timers are restarted long before they are due, so an early wake-up
  * is postponed instead of scheduling every restart.
  */
-import type { NodeTimer } from '../consensus/node/effects.js';
+import type { NodeTimer } from '../consensus/node/effects.ts';
 
 export interface Alarm {
   /** Infinity when stopped. */

@@ -3,21 +3,21 @@
  * `checks/session-checks.ts` checks the leaders' decisions. Here the broker's view is checked: after an accepted
  * heartbeat, no leader may fence it for silence before its session is over on the slowest possible clock.
  */
-import { must } from '../base/errors/assert.js';
-import { drawChance, drawFraction, drawInteger, type Random } from '../base/random/random.js';
-import type { StoreToHost } from '../consensus/ports/messages.js';
-import type { OperationResult } from '../metadata/operation-result.js';
-import { isFenced } from '../metadata/broker-states.js';
-import { findBroker, listBrokers } from '../metadata/image.js';
-import type { BrokerHeartbeat, HeartbeatAnswer } from '../metadata/model.js';
-import type { FenceBroker } from '../metadata/operations.js';
-import { noteAction, repeat, type Action } from './actions.js';
-import { beginLeadership, checkCommand, noteHeartbeat, type SessionWatch } from './checks/session-checks.js';
-import { demand } from './checks/violation.js';
-import { deliverRead } from './inputs.js';
-import { BROKERS } from './workloads/metadata-workload.js';
-import type { SimulatedNode } from './simulated-node.js';
-import { happened, log, type ProposedCommand, type World } from './world.js';
+import { must } from '../base/errors/assert.ts';
+import { drawChance, drawFraction, drawInteger, type Random } from '../base/random/random.ts';
+import type { StoreToHost } from '../consensus/ports/messages.ts';
+import type { OperationResult } from '../metadata/operation-result.ts';
+import { isFenced } from '../metadata/broker-states.ts';
+import { findBroker, listBrokers } from '../metadata/image.ts';
+import type { BrokerHeartbeat, HeartbeatAnswer } from '../metadata/model.ts';
+import type { FenceBroker } from '../metadata/operations.ts';
+import { noteAction, repeat, type Action } from './actions.ts';
+import { beginLeadership, checkCommand, noteHeartbeat, type SessionWatch } from './checks/session-checks.ts';
+import { demand } from './checks/violation.ts';
+import { deliverRead } from './inputs.ts';
+import { BROKERS } from './workloads/metadata-workload.ts';
+import type { SimulatedNode } from './simulated-node.ts';
+import { happened, log, type ProposedCommand, type World } from './world.ts';
 
 interface SentBeat {
   readonly beat: BrokerHeartbeat;

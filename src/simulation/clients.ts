@@ -2,23 +2,23 @@
  * The simulated users: they propose operations to any node that accepts them, repeat some, read through any node, and
  * check the results. A read must include every entry that was committed before it was issued. Its index proves that.
  */
-import { must } from '../base/errors/assert.js';
-import { drawChance, drawInteger, type Random } from '../base/random/random.js';
-import type { ReadResults } from '../consensus/engine.js';
-import { packPayloads } from '../consensus/raft/entries.js';
-import type { ReadResponse } from '../consensus/raft/messages.js';
-import { sealOpening } from '../consensus/state-machine/envelope.js';
-import { noteAction, repeat, type Action } from './actions.js';
-import { watchDeferred } from './checks/delay-checks.js';
-import { findRecord } from './checks/history.js';
-import { demand } from './checks/violation.js';
-import { digestBytes } from './digest.js';
-import { lastWrittenIndex } from './disk/disk.js';
-import { countFault } from './faults.js';
-import { clientOf, type SimulatedNode } from './simulated-node.js';
-import { deliver, deliverRead } from './inputs.js';
-import { writeProposal } from './proposal.js';
-import { happened, log, type World } from './world.js';
+import { must } from '../base/errors/assert.ts';
+import { drawChance, drawInteger, type Random } from '../base/random/random.ts';
+import type { ReadResults } from '../consensus/engine.ts';
+import { packPayloads } from '../consensus/raft/entries.ts';
+import type { ReadResponse } from '../consensus/raft/messages.ts';
+import { sealOpening } from '../consensus/state-machine/envelope.ts';
+import { noteAction, repeat, type Action } from './actions.ts';
+import { watchDeferred } from './checks/delay-checks.ts';
+import { findRecord } from './checks/history.ts';
+import { demand } from './checks/violation.ts';
+import { digestBytes } from './digest.ts';
+import { lastWrittenIndex } from './disk/disk.ts';
+import { countFault } from './faults.ts';
+import { clientOf, type SimulatedNode } from './simulated-node.ts';
+import { deliver, deliverRead } from './inputs.ts';
+import { writeProposal } from './proposal.ts';
+import { happened, log, type World } from './world.ts';
 
 /** The session as a client of the cluster keeps it: see `Envelope`. */
 interface SimulatedSession {

@@ -1,26 +1,26 @@
 /** Performs the effects of a turn one by one. A crash may strike before, during and after each. */
-import { must, unreachable } from '../base/errors/assert.js';
-import { drawFraction } from '../base/random/random.js';
-import type { RaftMessage, Persist } from '../consensus/raft/messages.js';
-import { sameMember } from '../consensus/raft/configuration.js';
-import { lastIndexOf } from '../consensus/raft/entries.js';
-import type { NodeEffect, NodeTimer } from '../consensus/node/effects.js';
-import type { NodeToHost, StoreInput } from '../consensus/ports/messages.js';
-import { clearAlarm, jumpAhead, jumpBack, setAlarm, wake } from './alarms.js';
-import { checkMessage } from './checks/message-checks.js';
-import { checkWrite, configurationsOnDisk } from './checks/log-checks.js';
-import { noteSent } from './checks/delay-checks.js';
-import { checkReadId } from './checks/read-checks.js';
-import { checkCommittedRun } from './checks/store-checks.js';
-import { compactDisk, sync, write } from './disk/disk.js';
-import { wholeTicks } from './event-queue.js';
-import { countFault, type FaultKind } from './faults.js';
-import { transmit } from './network.js';
-import { clientOf, type SimulatedNode } from './simulated-node.js';
-import { deliver, later } from './inputs.js';
-import { crashNode, useStorage } from './node-lifecycle.js';
-import { failStorage, storageOf } from './disk/node-files.js';
-import { happened, log, logOf, type World } from './world.js';
+import { must, unreachable } from '../base/errors/assert.ts';
+import { drawFraction } from '../base/random/random.ts';
+import type { RaftMessage, Persist } from '../consensus/raft/messages.ts';
+import { sameMember } from '../consensus/raft/configuration.ts';
+import { lastIndexOf } from '../consensus/raft/entries.ts';
+import type { NodeEffect, NodeTimer } from '../consensus/node/effects.ts';
+import type { NodeToHost, StoreInput } from '../consensus/ports/messages.ts';
+import { clearAlarm, jumpAhead, jumpBack, setAlarm, wake } from './alarms.ts';
+import { checkMessage } from './checks/message-checks.ts';
+import { checkWrite, configurationsOnDisk } from './checks/log-checks.ts';
+import { noteSent } from './checks/delay-checks.ts';
+import { checkReadId } from './checks/read-checks.ts';
+import { checkCommittedRun } from './checks/store-checks.ts';
+import { compactDisk, sync, write } from './disk/disk.ts';
+import { wholeTicks } from './event-queue.ts';
+import { countFault, type FaultKind } from './faults.ts';
+import { transmit } from './network.ts';
+import { clientOf, type SimulatedNode } from './simulated-node.ts';
+import { deliver, later } from './inputs.ts';
+import { crashNode, useStorage } from './node-lifecycle.ts';
+import { failStorage, storageOf } from './disk/node-files.ts';
+import { happened, log, logOf, type World } from './world.ts';
 
 const CALM_SYNC = 1 / 20;
 

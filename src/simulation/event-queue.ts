@@ -2,7 +2,7 @@
  * The virtual clock: a binary heap of future events, ordered by time and, for equal times, by the order in which they
  * were scheduled. Time advances only when an event is taken, so waiting costs nothing.
  */
-import { assert, must } from '../base/errors/assert.js';
+import { assert, must } from '../base/errors/assert.ts';
 
 interface ScheduledEvent {
   readonly atMs: number;

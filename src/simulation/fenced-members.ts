@@ -1,9 +1,9 @@
 /** Checks that a consumer that was fenced or has left its group commits no offsets until it joins again. */
-import type { OperationResult } from '../metadata/operation-result.js';
-import { LEAVES } from '../metadata/groups/consumer/consumer-input.js';
-import type { GroupOperationData } from '../metadata/groups/operations.js';
-import { decodeOperation } from '../metadata/operation-codec.js';
-import { demand } from './checks/violation.js';
+import type { OperationResult } from '../metadata/operation-result.ts';
+import { LEAVES } from '../metadata/groups/consumer/consumer-input.ts';
+import type { GroupOperationData } from '../metadata/groups/operations.ts';
+import { decodeOperation } from '../metadata/operation-codec.ts';
+import { demand } from './checks/violation.ts';
 
 type Operation = {
   readonly [Type in keyof GroupOperationData]: { readonly type: Type; readonly data: GroupOperationData[Type] };

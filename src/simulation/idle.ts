@@ -3,13 +3,13 @@
  * quiesced, and return to its usual timeouts as soon as the host forbids quiescence. Then single writes and reads
  * probe its progress.
  */
-import { demand } from './checks/violation.js';
-import type { Clients } from './clients.js';
-import { happenNext } from './event-queue.js';
-import { allowQuiescence } from './inputs.js';
-import { runProbes } from './probes.js';
-import type { SimulatedNode } from './simulated-node.js';
-import type { World } from './world.js';
+import { demand } from './checks/violation.ts';
+import type { Clients } from './clients.ts';
+import { happenNext } from './event-queue.ts';
+import { allowQuiescence } from './inputs.ts';
+import { runProbes } from './probes.ts';
+import type { SimulatedNode } from './simulated-node.ts';
+import type { World } from './world.ts';
 
 /** Longer than the longest election timeout of a quiesced node. */
 const QUIESCED_MS = 6_500;

@@ -1,9 +1,9 @@
 /** Delivers inputs to a simulated node's threads, now or later, as long as its current incarnation lasts. */
-import type { ReadBatch } from '../consensus/engine.js';
-import { drawFraction } from '../base/random/random.js';
-import { schedule, wholeTicks } from './event-queue.js';
-import { clientOf, type Delivery, type SimulatedNode } from './simulated-node.js';
-import type { World } from './world.js';
+import type { ReadBatch } from '../consensus/engine.ts';
+import { drawFraction } from '../base/random/random.ts';
+import { schedule, wholeTicks } from './event-queue.ts';
+import { clientOf, type Delivery, type SimulatedNode } from './simulated-node.ts';
+import type { World } from './world.ts';
 
 /** Runs `happen` later, unless this incarnation of the node has ended by then. */
 export function later(world: World, node: SimulatedNode, delayMs: number, happen: () => void): void {

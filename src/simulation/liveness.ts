@@ -4,19 +4,19 @@
  * healed, and all nodes must reach equal states. Healing everything at once would hide what a single broken node can do
  * to the others.
  */
-import { drawChance, drawInteger, type Random } from '../base/random/random.js';
-import { includesMember } from '../consensus/raft/configuration.js';
-import { lastLogIndex } from '../consensus/raft/log.js';
-import type { Member } from '../consensus/raft/messages.js';
-import { demand } from './checks/violation.js';
-import { lastSyncedIndex } from './disk/disk.js';
-import { happenNext } from './event-queue.js';
-import { allowQuiescence } from './inputs.js';
-import { compareStates } from './machine.js';
-import { heal } from './nemesis.js';
-import { healDirection, healNetwork } from './network.js';
-import type { SimulatedNode } from './simulated-node.js';
-import { happened, log, type World } from './world.js';
+import { drawChance, drawInteger, type Random } from '../base/random/random.ts';
+import { includesMember } from '../consensus/raft/configuration.ts';
+import { lastLogIndex } from '../consensus/raft/log.ts';
+import type { Member } from '../consensus/raft/messages.ts';
+import { demand } from './checks/violation.ts';
+import { lastSyncedIndex } from './disk/disk.ts';
+import { happenNext } from './event-queue.ts';
+import { allowQuiescence } from './inputs.ts';
+import { compareStates } from './machine.ts';
+import { heal } from './nemesis.ts';
+import { healDirection, healNetwork } from './network.ts';
+import type { SimulatedNode } from './simulated-node.ts';
+import { happened, log, type World } from './world.ts';
 
 /**
  * The limit for a healed majority's commit, in election time-outs. Time-outs during which a member is still catching up

@@ -2,22 +2,22 @@
  * A simulated node's state machine: the workload's own one inside the production exactly-once layer, with a running
  * digest of the applied entries. Calls of the inner machine are observed, to detect any operation that runs twice.
  */
-import { must } from '../base/errors/assert.js';
-import { userFramesOf } from '../base/errors/user-frames.js';
-import { EntryKind, payloadAt, sliceRun, type EntryRun } from '../consensus/raft/entries.js';
-import type { Configuration } from '../consensus/raft/messages.js';
-import { canonicalJson, joinBytes } from '../consensus/state-machine/canonical-json.js';
-import { openUnaddressed, type Result } from '../consensus/state-machine/envelope.js';
-import { createReplicatedState, type ReplicatedState } from '../consensus/state-machine/exactly-once.js';
-import { toJson } from '../consensus/state-machine/plain-data.js';
-import { findMachinePart } from '../consensus/state-machine/replicated-snapshot.js';
-import { atIndex, type HostedStateMachine } from '../consensus/state-machine/state-machine.js';
-import { demand } from './checks/violation.js';
-import { digestBytes, digestText, digestValue, extendDigest } from './digest.js';
-import type { SnapshotFile } from './disk/disk.js';
-import type { Plan } from './plan.js';
-import { readCommand } from './proposal.js';
-import type { Workload, WorkloadMachine } from './workloads/workload.js';
+import { must } from '../base/errors/assert.ts';
+import { userFramesOf } from '../base/errors/user-frames.ts';
+import { EntryKind, payloadAt, sliceRun, type EntryRun } from '../consensus/raft/entries.ts';
+import type { Configuration } from '../consensus/raft/messages.ts';
+import { canonicalJson, joinBytes } from '../consensus/state-machine/canonical-json.ts';
+import { openUnaddressed, type Result } from '../consensus/state-machine/envelope.ts';
+import { createReplicatedState, type ReplicatedState } from '../consensus/state-machine/exactly-once.ts';
+import { toJson } from '../consensus/state-machine/plain-data.ts';
+import { findMachinePart } from '../consensus/state-machine/replicated-snapshot.ts';
+import { atIndex, type HostedStateMachine } from '../consensus/state-machine/state-machine.ts';
+import { demand } from './checks/violation.ts';
+import { digestBytes, digestText, digestValue, extendDigest } from './digest.ts';
+import type { SnapshotFile } from './disk/disk.ts';
+import type { Plan } from './plan.ts';
+import { readCommand } from './proposal.ts';
+import type { Workload, WorkloadMachine } from './workloads/workload.ts';
 
 export interface Machine {
   readonly replicated: ReplicatedState;

@@ -3,22 +3,22 @@
  * It wipes a node's disk only if the remaining voters can continue without it. Every other fault may happen anywhere
  * and at any time.
  */
-import { must, unreachable } from '../base/errors/assert.js';
-import { drawChance, drawFraction, drawInteger, type Random } from '../base/random/random.js';
-import type { Configuration } from '../consensus/raft/messages.js';
-import { includesMember } from '../consensus/raft/configuration.js';
-import { goneMember } from './administrator.js';
-import { noteAction, repeat } from './actions.js';
-import { jumpClock } from './effects.js';
-import { schedule } from './event-queue.js';
-import { countFault, type FaultKind } from './faults.js';
-import { cutDirections, joinDirections, repeatOldMessages, type Direction } from './network.js';
-import type { SimulatedNode } from './simulated-node.js';
-import { deliver } from './inputs.js';
-import { crashNode, replaceMember, startNode } from './node-lifecycle.js';
-import { flipAnyBit, hasOlderBackup, interfereAt, putBackupBack } from './disk/node-files.js';
-import { NEMESIS_ACTIONS, type NemesisAction } from './plan.js';
-import { happened, type World } from './world.js';
+import { must, unreachable } from '../base/errors/assert.ts';
+import { drawChance, drawFraction, drawInteger, type Random } from '../base/random/random.ts';
+import type { Configuration } from '../consensus/raft/messages.ts';
+import { includesMember } from '../consensus/raft/configuration.ts';
+import { goneMember } from './administrator.ts';
+import { noteAction, repeat } from './actions.ts';
+import { jumpClock } from './effects.ts';
+import { schedule } from './event-queue.ts';
+import { countFault, type FaultKind } from './faults.ts';
+import { cutDirections, joinDirections, repeatOldMessages, type Direction } from './network.ts';
+import type { SimulatedNode } from './simulated-node.ts';
+import { deliver } from './inputs.ts';
+import { crashNode, replaceMember, startNode } from './node-lifecycle.ts';
+import { flipAnyBit, hasOlderBackup, interfereAt, putBackupBack } from './disk/node-files.ts';
+import { NEMESIS_ACTIONS, type NemesisAction } from './plan.ts';
+import { happened, type World } from './world.ts';
 
 const CRASH_POINTS: readonly FaultKind[] = [
   'crashBeforeSend',

@@ -2,11 +2,11 @@
  * The simulated network. Each direction between two nodes has a delay, rates of loss, duplication and reordering, and
  * may be cut. The network decides when and how often a message arrives, and does not look at its content.
  */
-import { must } from '../base/errors/assert.js';
-import { drawChance, drawFraction, drawInteger, type Random } from '../base/random/random.js';
-import { schedule, wholeTicks, type EventQueue } from './event-queue.js';
-import { countFault, type FaultCounts } from './faults.js';
-import type { Plan } from './plan.js';
+import { must } from '../base/errors/assert.ts';
+import { drawChance, drawFraction, drawInteger, type Random } from '../base/random/random.ts';
+import { schedule, wholeTicks, type EventQueue } from './event-queue.ts';
+import { countFault, type FaultCounts } from './faults.ts';
+import type { Plan } from './plan.ts';
 
 export interface Network {
   readonly queue: EventQueue;

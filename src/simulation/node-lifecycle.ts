@@ -2,19 +2,19 @@
  * How a simulated node starts, from whatever its files contain, and how it ends: by a crash, by a failing disk, or for
  * good.
  */
-import { must } from '../base/errors/assert.js';
-import { ClusterError } from '../base/errors/errors.js';
-import { drawChance, drawInteger } from '../base/random/random.js';
-import type { StoredState } from '../consensus/raft/state.js';
-import { RaftNode } from '../consensus/node/raft-node.js';
-import { forgetTerm } from './checks/history.js';
-import { configurationsOnDisk } from './checks/log-checks.js';
-import { demand } from './checks/violation.js';
-import { createDisk, settle } from './disk/disk.js';
-import { DiskCrash } from './disk/faulty-disk.js';
-import { countFault, type FaultKind } from './faults.js';
-import { deliver, later } from './inputs.js';
-import { createMachine, emptySnapshot } from './machine.js';
+import { must } from '../base/errors/assert.ts';
+import { ClusterError } from '../base/errors/errors.ts';
+import { drawChance, drawInteger } from '../base/random/random.ts';
+import type { StoredState } from '../consensus/raft/state.ts';
+import { RaftNode } from '../consensus/node/raft-node.ts';
+import { forgetTerm } from './checks/history.ts';
+import { configurationsOnDisk } from './checks/log-checks.ts';
+import { demand } from './checks/violation.ts';
+import { createDisk, settle } from './disk/disk.ts';
+import { DiskCrash } from './disk/faulty-disk.ts';
+import { countFault, type FaultKind } from './faults.ts';
+import { deliver, later } from './inputs.ts';
+import { createMachine, emptySnapshot } from './machine.ts';
 import {
   adoptSnapshot,
   closeFiles,
@@ -23,10 +23,10 @@ import {
   interruptWrite,
   openFiles,
   type FoundInFiles,
-} from './disk/node-files.js';
-import { BROKER, createWatch, type Delivery, type SimulatedNode } from './simulated-node.js';
-import { SimulatedStore } from './store.js';
-import { happened, machineOptions, log, type World } from './world.js';
+} from './disk/node-files.ts';
+import { BROKER, createWatch, type Delivery, type SimulatedNode } from './simulated-node.ts';
+import { SimulatedStore } from './store.ts';
+import { happened, machineOptions, log, type World } from './world.ts';
 
 const PEER_EVENT_DELAY_MS = 1;
 /** How often a crash interrupts the recovery itself, and the latest change at which it does. */

@@ -3,8 +3,8 @@
  * the longest normal step, only that step counts. The checks read the clock at least as often as the tested code, so
  * they never count less time.
  */
-import type { SimulatedNode } from './simulated-node.js';
-import type { World } from './world.js';
+import type { SimulatedNode } from './simulated-node.ts';
+import type { World } from './world.ts';
 
 /** The longest gap between two clock readings in which the thread was certainly awake, in broker sessions. */
 const LONGEST_STEP_SESSIONS = 1 / 8;

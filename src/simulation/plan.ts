@@ -2,10 +2,10 @@
  * All parameters of one seed, each chosen at random (swarm testing): which faults can occur and how often, the speed of
  * the network and the disks, and the limits of the core. When some faults are absent from a seed, others get further.
  */
-import { drawChance, drawFraction, drawInteger, type Random } from '../base/random/random.js';
-import type { RaftLimits } from '../consensus/raft/limits.js';
-import type { FileDurability } from '../consensus/storage/storage.js';
-import { DEFAULT_POLICIES, type NodePolicies } from '../consensus/node/policies.js';
+import { drawChance, drawFraction, drawInteger, type Random } from '../base/random/random.ts';
+import type { RaftLimits } from '../consensus/raft/limits.ts';
+import type { FileDurability } from '../consensus/storage/storage.ts';
+import { DEFAULT_POLICIES, type NodePolicies } from '../consensus/node/policies.ts';
 
 export interface Plan {
   readonly nodes: number;

@@ -2,16 +2,16 @@
  * Checks the progress of single writes and reads in a cluster without faults. The network and the disks take no time
  * meanwhile, so that each remaining delay comes from a policy of the node.
  */
-import { packPayloads } from '../consensus/raft/entries.js';
-import { lastLogIndex } from '../consensus/raft/log.js';
-import { sealOpening } from '../consensus/state-machine/envelope.js';
-import { LinkLimits } from '../consensus/transport/limits.js';
-import { demand } from './checks/violation.js';
-import { sendRead, type Clients } from './clients.js';
-import { happenNext } from './event-queue.js';
-import { deliver } from './inputs.js';
-import { clientOf, type SimulatedNode } from './simulated-node.js';
-import type { World } from './world.js';
+import { packPayloads } from '../consensus/raft/entries.ts';
+import { lastLogIndex } from '../consensus/raft/log.ts';
+import { sealOpening } from '../consensus/state-machine/envelope.ts';
+import { LinkLimits } from '../consensus/transport/limits.ts';
+import { demand } from './checks/violation.ts';
+import { sendRead, type Clients } from './clients.ts';
+import { happenNext } from './event-queue.ts';
+import { deliver } from './inputs.ts';
+import { clientOf, type SimulatedNode } from './simulated-node.ts';
+import type { World } from './world.ts';
 
 /** Enough to make a leader count as busy. */
 const WRITES = 6;

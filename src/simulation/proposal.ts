@@ -2,15 +2,15 @@
  * The entries that simulated clients and controllers propose: the production envelope around a command that begins with
  * two numbers (uint32), the attempt and the operation. A repeated operation is another attempt.
  */
-import { must } from '../base/errors/assert.js';
-import { EntryKind } from '../consensus/raft/entries.js';
+import { must } from '../base/errors/assert.ts';
+import { EntryKind } from '../consensus/raft/entries.ts';
 import {
   openEnvelope,
   openUnaddressed,
   sealEnvelope,
   sealUnaddressed,
   type Envelope,
-} from '../consensus/state-machine/envelope.js';
+} from '../consensus/state-machine/envelope.ts';
 
 const HEAD_BYTES = 8;
 

@@ -1,18 +1,18 @@
 /**
  * One seed of a run with many. The seed also decides what the cluster replicates, and which further runs follow.
  */
-import { drawFraction } from '../base/random/random.js';
-import { randomOf } from './actions.js';
-import { INVARIANTS, type CheckCounts } from './checks/violation.js';
-import { createDifferingWorkload } from './workloads/differing-workload.js';
-import { digestWorkload } from './workloads/digest-workload.js';
-import { extendDigest } from './digest.js';
-import { FAULT_KINDS } from './faults.js';
-import { metadataWorkload } from './workloads/metadata-workload.js';
-import { simulateReplication, type ReplicationResult } from './replication/replication.js';
-import { simulateHelpers } from './replication/helper-calls.js';
-import { simulateOffsetFetches } from './replication/offset-fetches.js';
-import { simulate, type SimulationOptions, type SimulationResult } from './simulation.js';
+import { drawFraction } from '../base/random/random.ts';
+import { randomOf } from './actions.ts';
+import { INVARIANTS, type CheckCounts } from './checks/violation.ts';
+import { createDifferingWorkload } from './workloads/differing-workload.ts';
+import { digestWorkload } from './workloads/digest-workload.ts';
+import { extendDigest } from './digest.ts';
+import { FAULT_KINDS } from './faults.ts';
+import { metadataWorkload } from './workloads/metadata-workload.ts';
+import { simulateReplication, type ReplicationResult } from './replication/replication.ts';
+import { simulateHelpers } from './replication/helper-calls.ts';
+import { simulateOffsetFetches } from './replication/offset-fetches.ts';
+import { simulate, type SimulationOptions, type SimulationResult } from './simulation.ts';
 
 /** Selects a random sequence of its own. It is negative, so that it differs from all action numbers. */
 const WORKLOAD_PURPOSE = -2;

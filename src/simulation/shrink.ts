@@ -2,8 +2,8 @@
  * Shrinks a failing seed to the actions that the failure needs. Uses delta debugging (Zeller's ddmin) on the numbers of
  * the actions. Each attempt runs the same seed without some of them.
  */
-import type { Check } from './checks/violation.js';
-import type { SimulationOptions, SimulationResult } from './simulation.js';
+import type { Check } from './checks/violation.ts';
+import type { SimulationOptions, SimulationResult } from './simulation.ts';
 
 export interface Shrunk {
   /** The numbers of the remaining actions. Without all others, the same check still fails. */

@@ -2,20 +2,20 @@
  * The state of one simulated node, whether it runs or not: the production core, its disk and state machine, and the
  * faults prepared for it.
  */
-import { must } from '../base/errors/assert.js';
-import type { PlacedConfiguration } from '../consensus/raft/configuration.js';
-import type { Configuration, Input, Member, Leadership } from '../consensus/raft/messages.js';
-import type { Progress } from '../consensus/raft/progress.js';
-import type { RaftState } from '../consensus/raft/state.js';
-import type { ClientId, NodeTimer } from '../consensus/node/effects.js';
-import type { RaftNode } from '../consensus/node/raft-node.js';
-import type { StoreInput } from '../consensus/ports/messages.js';
-import { createAlarms, type Alarm } from './alarms.js';
-import { createDisk, type Disk } from './disk/disk.js';
-import type { FaultKind } from './faults.js';
-import { emptySnapshot, type Machine } from './machine.js';
-import { createFiles, type NodeFiles } from './disk/node-files.js';
-import type { Plan } from './plan.js';
+import { must } from '../base/errors/assert.ts';
+import type { PlacedConfiguration } from '../consensus/raft/configuration.ts';
+import type { Configuration, Input, Member, Leadership } from '../consensus/raft/messages.ts';
+import type { Progress } from '../consensus/raft/progress.ts';
+import type { RaftState } from '../consensus/raft/state.ts';
+import type { ClientId, NodeTimer } from '../consensus/node/effects.ts';
+import type { RaftNode } from '../consensus/node/raft-node.ts';
+import type { StoreInput } from '../consensus/ports/messages.ts';
+import { createAlarms, type Alarm } from './alarms.ts';
+import { createDisk, type Disk } from './disk/disk.ts';
+import type { FaultKind } from './faults.ts';
+import { emptySnapshot, type Machine } from './machine.ts';
+import { createFiles, type NodeFiles } from './disk/node-files.ts';
+import type { Plan } from './plan.ts';
 
 /** What the checks remember of a node's current incarnation. */
 export interface Watch {

@@ -2,10 +2,10 @@
  * Runs one seed: a cluster under faults until enough has happened, then a healed majority that must commit, and finally
  * no faults at all, when all nodes must reach equal states. Pure: the same seed always gives the same trace.
  */
-import { drawFraction, createRandom } from '../base/random/random.js';
-import type { Configuration, Member } from '../consensus/raft/messages.js';
-import { randomOf } from './actions.js';
-import { createAdministrator, noteRequestResult, startAdministrator, type Administrator } from './administrator.js';
+import { drawFraction, createRandom } from '../base/random/random.ts';
+import type { Configuration, Member } from '../consensus/raft/messages.ts';
+import { randomOf } from './actions.ts';
+import { createAdministrator, noteRequestResult, startAdministrator, type Administrator } from './administrator.ts';
 import {
   areAllFenced,
   checkFence,
@@ -16,9 +16,9 @@ import {
   noteLeadership,
   startBrokers,
   type Brokers,
-} from './brokers.js';
-import { createHistory } from './checks/history.js';
-import { describeFailure, startCountingChecks, type CheckCounts, type SimulationFailure } from './checks/violation.js';
+} from './brokers.ts';
+import { createHistory } from './checks/history.ts';
+import { describeFailure, startCountingChecks, type CheckCounts, type SimulationFailure } from './checks/violation.ts';
 import {
   areReadsAnswered,
   checkAcknowledged,
@@ -30,23 +30,23 @@ import {
   startClients,
   startLastWriter,
   type Clients,
-} from './clients.js';
-import { EMPTY_DIGEST, extendDigest } from './digest.js';
-import { digestWorkload } from './workloads/digest-workload.js';
-import { createEventQueue, happenNext } from './event-queue.js';
-import type { FaultCounts } from './faults.js';
-import { runIdle } from './idle.js';
-import { deliver } from './inputs.js';
-import { startNode } from './node-lifecycle.js';
-import { compareAllStates, isSettled, runMajority, runUntil, startPeace, type MajorityReport } from './liveness.js';
-import { createMachine, emptySnapshot } from './machine.js';
-import { startNemesis } from './nemesis.js';
-import { createNetwork } from './network.js';
-import { drawPlan, type NodeRange, type Plan } from './plan.js';
-import { createNode } from './simulated-node.js';
-import { advance, advanceStore, resume } from './turns.js';
-import type { Workload } from './workloads/workload.js';
-import type { World } from './world.js';
+} from './clients.ts';
+import { EMPTY_DIGEST, extendDigest } from './digest.ts';
+import { digestWorkload } from './workloads/digest-workload.ts';
+import { createEventQueue, happenNext } from './event-queue.ts';
+import type { FaultCounts } from './faults.ts';
+import { runIdle } from './idle.ts';
+import { deliver } from './inputs.ts';
+import { startNode } from './node-lifecycle.ts';
+import { compareAllStates, isSettled, runMajority, runUntil, startPeace, type MajorityReport } from './liveness.ts';
+import { createMachine, emptySnapshot } from './machine.ts';
+import { startNemesis } from './nemesis.ts';
+import { createNetwork } from './network.ts';
+import { drawPlan, type NodeRange, type Plan } from './plan.ts';
+import { createNode } from './simulated-node.ts';
+import { advance, advanceStore, resume } from './turns.ts';
+import type { Workload } from './workloads/workload.ts';
+import type { World } from './world.ts';
 
 export interface SimulationOptions {
   readonly seed: number;

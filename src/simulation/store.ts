@@ -2,30 +2,30 @@
  * The store's thread of a simulated node: the production `NodeStore` on the node's own clock and faulty disk. Its state
  * and its messages are checked on their way.
  */
-import { must } from '../base/errors/assert.js';
-import { drawFraction } from '../base/random/random.js';
-import type { StoreToEngine } from '../consensus/engine.js';
-import { packPayloads, payloadAt, type EntryRun, type PackedPayloads } from '../consensus/raft/entries.js';
-import type { Leadership } from '../consensus/raft/messages.js';
-import { openUnaddressed, type Result } from '../consensus/state-machine/envelope.js';
-import type { ClientId } from '../consensus/node/effects.js';
-import { NodeStore, type NodeStoreOptions } from '../consensus/node/node-store.js';
-import { SharedHashes } from '../consensus/node/shared-hashes.js';
-import type { StoreShell, StoreTimer } from '../consensus/node/store-shell.js';
-import type { StoreInput, StoreToHost } from '../consensus/ports/messages.js';
-import { DivergenceChecks } from './checks/divergence-checks.js';
-import { committedAt } from './checks/history.js';
-import { checkWaitingReads } from './checks/read-checks.js';
-import { checkReceivedSnapshot } from './checks/store-checks.js';
-import { demand } from './checks/violation.js';
-import { openSnapshots } from './disk/node-files.js';
-import { countFault } from './faults.js';
-import { createPort, deliver, deliverToStore, later } from './inputs.js';
-import { applyRun, captureSnapshot, restoreSnapshot } from './machine.js';
-import { ownClockMs, readAwakeMs } from './own-time.js';
-import { writeUnaddressed } from './proposal.js';
-import { BROKER, clientOf, type SimulatedNode, type StoreThread } from './simulated-node.js';
-import { happened, log, logOf, type World } from './world.js';
+import { must } from '../base/errors/assert.ts';
+import { drawFraction } from '../base/random/random.ts';
+import type { StoreToEngine } from '../consensus/engine.ts';
+import { packPayloads, payloadAt, type EntryRun, type PackedPayloads } from '../consensus/raft/entries.ts';
+import type { Leadership } from '../consensus/raft/messages.ts';
+import { openUnaddressed, type Result } from '../consensus/state-machine/envelope.ts';
+import type { ClientId } from '../consensus/node/effects.ts';
+import { NodeStore, type NodeStoreOptions } from '../consensus/node/node-store.ts';
+import { SharedHashes } from '../consensus/node/shared-hashes.ts';
+import type { StoreShell, StoreTimer } from '../consensus/node/store-shell.ts';
+import type { StoreInput, StoreToHost } from '../consensus/ports/messages.ts';
+import { DivergenceChecks } from './checks/divergence-checks.ts';
+import { committedAt } from './checks/history.ts';
+import { checkWaitingReads } from './checks/read-checks.ts';
+import { checkReceivedSnapshot } from './checks/store-checks.ts';
+import { demand } from './checks/violation.ts';
+import { openSnapshots } from './disk/node-files.ts';
+import { countFault } from './faults.ts';
+import { createPort, deliver, deliverToStore, later } from './inputs.ts';
+import { applyRun, captureSnapshot, restoreSnapshot } from './machine.ts';
+import { ownClockMs, readAwakeMs } from './own-time.ts';
+import { writeUnaddressed } from './proposal.ts';
+import { BROKER, clientOf, type SimulatedNode, type StoreThread } from './simulated-node.ts';
+import { happened, log, logOf, type World } from './world.ts';
 
 /** The minimum of `setTimeout`. */
 const SHORTEST_TIMER_MS = 1;

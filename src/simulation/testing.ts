@@ -4,27 +4,27 @@
  * seed that fails will fail again.
  */
 /// <reference types="node" preserve="true" />
-import { ClusterError, invalid } from '../base/errors/errors.js';
-import { warn } from '../base/errors/warn.js';
-import { refuseUnknown } from '../base/input/known-names.js';
-import type { StateMachine } from '../consensus/state-machine/state-machine.js';
-import { wrapFunctions, wrapGlobals } from '../definitions/entry-globals.js';
-import { isDefinition } from '../definitions/calls/methods.js';
-import type { SimulationFailure } from './checks/violation.js';
-import { formatNumbers, parseNumbers, shrink, type Shrunk } from './shrink.js';
-import { simulate as simulateOne, type SimulationOptions, type SimulationResult } from './simulation.js';
-import { addResult, checksRun, createTotals, type Totals } from './totals.js';
-import type { CommandCounts } from './workloads/call-outcomes.js';
-import { explainCalls, explainFailure, type ExplainedFailure } from './workloads/definition-failures.js';
-import type { DefinitionWorkloadOptions } from './workloads/definition-options.js';
-import { describeWeakCalls, readCalls } from './workloads/given-calls.js';
-import { runCalls, searchOneReplica } from './workloads/one-replica.js';
-import type { SimulatedCall } from './workloads/user-calls.js';
-import { DefinitionWorkload } from './workloads/user-definition.js';
-import type { Draw, UserOptions } from './workloads/user-options.js';
-import type { CommittedCall } from './workloads/user-postconditions.js';
-import { UserWorkload } from './workloads/user-workload.js';
-import type { Workload } from './workloads/workload.js';
+import { ClusterError, invalid } from '../base/errors/errors.ts';
+import { warn } from '../base/errors/warn.ts';
+import { refuseUnknown } from '../base/input/known-names.ts';
+import type { StateMachine } from '../consensus/state-machine/state-machine.ts';
+import { wrapFunctions, wrapGlobals } from '../definitions/entry-globals.ts';
+import { isDefinition } from '../definitions/calls/methods.ts';
+import type { SimulationFailure } from './checks/violation.ts';
+import { formatNumbers, parseNumbers, shrink, type Shrunk } from './shrink.ts';
+import { simulate as simulateOne, type SimulationOptions, type SimulationResult } from './simulation.ts';
+import { addResult, checksRun, createTotals, type Totals } from './totals.ts';
+import type { CommandCounts } from './workloads/call-outcomes.ts';
+import { explainCalls, explainFailure, type ExplainedFailure } from './workloads/definition-failures.ts';
+import type { DefinitionWorkloadOptions } from './workloads/definition-options.ts';
+import { describeWeakCalls, readCalls } from './workloads/given-calls.ts';
+import { runCalls, searchOneReplica } from './workloads/one-replica.ts';
+import type { SimulatedCall } from './workloads/user-calls.ts';
+import { DefinitionWorkload } from './workloads/user-definition.ts';
+import type { Draw, UserOptions } from './workloads/user-options.ts';
+import type { CommittedCall } from './workloads/user-postconditions.ts';
+import { UserWorkload } from './workloads/user-workload.ts';
+import type { Workload } from './workloads/workload.ts';
 
 export type { CommandCounts, CommittedCall, DefinitionWorkloadOptions, Draw, SimulatedCall, StateMachine };
 

@@ -1,7 +1,7 @@
 /** The combined results of many seeds. */
-import { INVARIANTS, noCounts, type CheckCounts } from './checks/violation.js';
-import { FAULT_KINDS, type FaultKind } from './faults.js';
-import { counts, type SimulationResult } from './simulation.js';
+import { INVARIANTS, noCounts, type CheckCounts } from './checks/violation.ts';
+import { FAULT_KINDS, type FaultKind } from './faults.ts';
+import { counts, type SimulationResult } from './simulation.ts';
 
 export interface FailedSeed {
   readonly seed: number;

@@ -2,19 +2,19 @@
  * The event loops of a simulated node's two threads. A turn of the production `RaftNode` takes virtual time while its
  * write is being synced, and inputs queue in the meantime. A crash may happen at each effect.
  */
-import { must } from '../base/errors/assert.js';
-import type { RaftNode } from '../consensus/node/raft-node.js';
-import { takeDueTimer } from './alarms.js';
-import { checkAwake, watchDelays } from './checks/delay-checks.js';
-import { checkConfiguration } from './checks/log-checks.js';
-import { checkHeldReads } from './checks/read-checks.js';
-import { checkState } from './checks/state-checks.js';
-import { performEffect } from './effects.js';
-import { countFault } from './faults.js';
-import { useStorage } from './node-lifecycle.js';
-import { ownClockMs } from './own-time.js';
-import type { SimulatedNode } from './simulated-node.js';
-import { happened, log, type World } from './world.js';
+import { must } from '../base/errors/assert.ts';
+import type { RaftNode } from '../consensus/node/raft-node.ts';
+import { takeDueTimer } from './alarms.ts';
+import { checkAwake, watchDelays } from './checks/delay-checks.ts';
+import { checkConfiguration } from './checks/log-checks.ts';
+import { checkHeldReads } from './checks/read-checks.ts';
+import { checkState } from './checks/state-checks.ts';
+import { performEffect } from './effects.ts';
+import { countFault } from './faults.ts';
+import { useStorage } from './node-lifecycle.ts';
+import { ownClockMs } from './own-time.ts';
+import type { SimulatedNode } from './simulated-node.ts';
+import { happened, log, type World } from './world.ts';
 
 /** Runs the node as long as it has work and nothing blocks it. Timers come after everything that was waiting. */
 export function advance(world: World, node: SimulatedNode): void {

@@ -1,17 +1,17 @@
 /** The complete state of one simulation, and the trace of its events. */
-import type { Random } from '../base/random/random.js';
-import type { Log } from '../consensus/node/effects.js';
-import type { StoreToHost } from '../consensus/ports/messages.js';
-import type { ReadResponse, RequestResponse } from '../consensus/raft/messages.js';
-import { digestText, extendDigest } from './digest.js';
-import type { EventQueue } from './event-queue.js';
-import type { FaultCounts } from './faults.js';
-import type { History } from './checks/history.js';
-import type { MachineOptions } from './machine.js';
-import type { Network } from './network.js';
-import type { SimulatedNode } from './simulated-node.js';
-import type { Plan } from './plan.js';
-import type { Workload } from './workloads/workload.js';
+import type { Random } from '../base/random/random.ts';
+import type { Log } from '../consensus/node/effects.ts';
+import type { StoreToHost } from '../consensus/ports/messages.ts';
+import type { ReadResponse, RequestResponse } from '../consensus/raft/messages.ts';
+import { digestText, extendDigest } from './digest.ts';
+import type { EventQueue } from './event-queue.ts';
+import type { FaultCounts } from './faults.ts';
+import type { History } from './checks/history.ts';
+import type { MachineOptions } from './machine.ts';
+import type { Network } from './network.ts';
+import type { SimulatedNode } from './simulated-node.ts';
+import type { Plan } from './plan.ts';
+import type { Workload } from './workloads/workload.ts';
 
 export interface ProposedCommand {
   readonly attempt: number;

@@ -1,8 +1,8 @@
 /** The harness on a simulated clock, with loads whose true rate and latency are known. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { drawLatencyChart, type Measurement } from '../../bench/index.js';
-import { assertNear, measureServices, tableOf, type Scenario, type Service } from './simulated-load.js';
+import { drawLatencyChart, type Measurement } from '../../bench/index.ts';
+import { assertNear, measureServices, tableOf, type Scenario, type Service } from './simulated-load.ts';
 
 const test = suite('calibration of the harness');
 

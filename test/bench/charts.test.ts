@@ -1,10 +1,10 @@
 /** Charts: which figures they show, and where each element is drawn. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { drawCharts } from '../../bench/report/charts.js';
-import { drawLines } from '../../bench/report/svg-lines.js';
-import { must } from '../../src/base/errors/assert.js';
-import { answer } from './samples.js';
+import { drawCharts } from '../../bench/report/charts.ts';
+import { drawLines } from '../../bench/report/svg-lines.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import { answer } from './samples.ts';
 
 const test = suite('charts');
 

@@ -1,5 +1,5 @@
 /** The mix of `bench ops` on a new cluster, recorded on two overloaded cores. It settles below 100 µs a write. */
-import type { Sample } from '../../bench/load/level.js';
+import type { Sample } from '../../bench/load/level.ts';
 
 /** Each run as operations/CPU µs for each/elapsed ms. */
 const RUNS = `

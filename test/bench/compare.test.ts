@@ -1,8 +1,8 @@
 /** Two runs side by side: which figures are worse, which are better, and which only one run has. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { compareAnswers, type Answer, type Change } from '../../bench/report/compare.js';
-import { answer } from './samples.js';
+import { compareAnswers, type Answer, type Change } from '../../bench/report/compare.ts';
+import { answer } from './samples.ts';
 
 const test = suite('compare');
 

@@ -1,7 +1,7 @@
 /** The measurement of failovers, when a round fails. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { leaderKilled, loseLeaders } from '../../bench/failover.js';
+import { leaderKilled, loseLeaders } from '../../bench/failover.ts';
 
 const test = suite('bench: failover');
 

@@ -10,11 +10,11 @@ import {
   quantity,
   reachedText,
   verdictText,
-} from '../../bench/report/figure.js';
-import { ratios, rateFigure, rateOf, shareFigure } from '../../bench/load/in-turns.js';
-import { histogramOf, latencyText, percentilesOf } from '../../bench/load/latency.js';
-import type { LoopResult } from '../../bench/load/closed-loop.js';
-import { answer } from './samples.js';
+} from '../../bench/report/figure.ts';
+import { ratios, rateFigure, rateOf, shareFigure } from '../../bench/load/in-turns.ts';
+import { histogramOf, latencyText, percentilesOf } from '../../bench/load/latency.ts';
+import type { LoopResult } from '../../bench/load/closed-loop.ts';
+import { answer } from './samples.ts';
 
 const figures = suite('figures');
 

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { repositoryRoot } from '../support/project/repository.js';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 const SCRIPT = fileURLToPath(new URL('bench/examples/goodput.mjs', repositoryRoot));
 

@@ -2,10 +2,10 @@
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { compareRow } from '../../bench/harness/comparison.js';
-import { benchmark, drawChart, formatTable, storeLoads, type Load, type Measurement } from '../../bench/index.js';
-import type * as Conclave from '../../src/index.js';
-import { repositoryRoot } from '../support/project/repository.js';
+import { compareRow } from '../../bench/harness/comparison.ts';
+import { benchmark, drawChart, formatTable, storeLoads, type Load, type Measurement } from '../../bench/index.ts';
+import type * as Conclave from '../../src/index.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 const test = suite('benchmark harness');
 

@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { programs } from '../../src/cli/programs.js';
-import { startCommand, startProgram, type RunningCommand } from '../support/cli/command.js';
-import { isInFull } from '../support/in-full.js';
-import { repositoryRoot } from '../support/project/repository.js';
+import { programs } from '../../src/cli/programs.ts';
+import { startCommand, startProgram, type RunningCommand } from '../support/cli/command.ts';
+import { isInFull } from '../support/in-full.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 const test = suite('life cycle of a load');
 

@@ -6,9 +6,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { programs } from '../../src/cli/programs.js';
-import { startProgram } from '../support/cli/command.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
+import { programs } from '../../src/cli/programs.ts';
+import { startProgram } from '../support/cli/command.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
 
 const test = suite('mistakes in loads');
 

@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { importLoads } from '../../bench/harness/load-module.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
+import { importLoads } from '../../bench/harness/load-module.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
 
 const test = suite('bench: the module of a load');
 

@@ -1,11 +1,11 @@
 /** The open and the closed loop: what they count, and from which moment. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runArrivals } from '../../bench/load/arrivals.js';
-import { runClosedLoop } from '../../bench/load/closed-loop.js';
-import { ErrorCounter } from '../../bench/load/error-counts.js';
-import { percentilesOf } from '../../bench/load/latency.js';
-import { ClusterError } from '../../src/base/errors/errors.js';
+import { runArrivals } from '../../bench/load/arrivals.ts';
+import { runClosedLoop } from '../../bench/load/closed-loop.ts';
+import { ErrorCounter } from '../../bench/load/error-counts.ts';
+import { percentilesOf } from '../../bench/load/latency.ts';
+import { ClusterError } from '../../src/base/errors/errors.ts';
 
 const test = suite('loops');
 

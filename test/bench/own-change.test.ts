@@ -7,13 +7,13 @@ import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync
 import { dirname, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { benchmark, compare, drawTimeline, formatCsv, formatTable, type Load } from '../../bench/index.js';
-import { realClock } from '../../bench/load/clock.js';
-import { programs } from '../../src/cli/programs.js';
-import type { MetadataStore } from '../../src/index.js';
-import { startProgram } from '../support/cli/command.js';
-import { repositoryRoot } from '../support/project/repository.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
+import { benchmark, compare, drawTimeline, formatCsv, formatTable, type Load } from '../../bench/index.ts';
+import { realClock } from '../../bench/load/clock.ts';
+import { programs } from '../../src/cli/programs.ts';
+import type { MetadataStore } from '../../src/index.ts';
+import { startProgram } from '../support/cli/command.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
 
 const test = suite('a change of your own');
 

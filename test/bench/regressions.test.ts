@@ -1,11 +1,11 @@
 /** Comparisons on a simulated clock with noise: planted regressions are caught, and equal builds pass. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { compare, compareWithSaved, formatComparison } from '../../bench/harness/comparison-report.js';
-import { figureOf } from '../../bench/harness/report.js';
-import { coloursFor } from '../../src/cli/output/screen.js';
-import { createRandom, drawInteger } from '../../src/base/random/random.js';
-import { measureServices, type Scenario, type Service } from './simulated-load.js';
+import { compare, compareWithSaved, formatComparison } from '../../bench/harness/comparison-report.ts';
+import { figureOf } from '../../bench/harness/report.ts';
+import { coloursFor } from '../../src/cli/output/screen.ts';
+import { createRandom, drawInteger } from '../../src/base/random/random.ts';
+import { measureServices, type Scenario, type Service } from './simulated-load.ts';
 
 const test = suite('calibration of comparisons');
 

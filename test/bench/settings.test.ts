@@ -1,12 +1,12 @@
 /** The flags of the benchmark, its bar, and its tables. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { barText, createProgress } from '../../bench/report/progress.js';
-import { parseSettings, type Settings } from '../../bench/settings.js';
-import { changeTable, figureTable, goalTable } from '../../bench/report/tables.js';
-import { compareAnswers } from '../../bench/report/compare.js';
-import { coloursFor } from '../../src/cli/output/screen.js';
-import { answer } from './samples.js';
+import { barText, createProgress } from '../../bench/report/progress.ts';
+import { parseSettings, type Settings } from '../../bench/settings.ts';
+import { changeTable, figureTable, goalTable } from '../../bench/report/tables.ts';
+import { compareAnswers } from '../../bench/report/compare.ts';
+import { coloursFor } from '../../src/cli/output/screen.ts';
+import { answer } from './samples.ts';
 
 const flags = suite('flags');
 

@@ -1,12 +1,12 @@
 /** Runs the harness on a simulated clock, with loads whose true rate and latency are known. */
 import * as assert from 'uvu/assert';
-import { prepareLoad, type PreparedLoad } from '../../bench/harness/load-runs.js';
-import { measure } from '../../bench/harness/measurement.js';
-import { resolveOptions } from '../../bench/harness/options.js';
-import { formatTable, type BenchmarkOptions, type Load, type Measurement } from '../../bench/index.js';
-import type { Clock } from '../../bench/load/clock.js';
-import { WarmUp } from '../../bench/load/warm-up.js';
-import type { Cluster } from '../../src/index.js';
+import { prepareLoad, type PreparedLoad } from '../../bench/harness/load-runs.ts';
+import { measure } from '../../bench/harness/measurement.ts';
+import { resolveOptions } from '../../bench/harness/options.ts';
+import { formatTable, type BenchmarkOptions, type Load, type Measurement } from '../../bench/index.ts';
+import type { Clock } from '../../bench/load/clock.ts';
+import { WarmUp } from '../../bench/load/warm-up.ts';
+import type { Cluster } from '../../src/index.ts';
 
 /** Returns how long a call takes. */
 export type Service = (nowMs: number, sequence: number) => number;

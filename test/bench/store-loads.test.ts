@@ -1,8 +1,8 @@
 /** Every write of `bench ops` changes the state, since the store has a shortcut for a write that does not. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { benchmark, storeLoads, type Load } from '../../bench/index.js';
-import type { MetadataStore } from '../../src/index.js';
+import { benchmark, storeLoads, type Load } from '../../bench/index.ts';
+import type { MetadataStore } from '../../src/index.ts';
 
 const test = suite('loads of bench ops');
 

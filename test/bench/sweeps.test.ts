@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { mock } from 'node:test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { fitTimeouts } from '../../bench/harness/link-delays.js';
-import { nameOf } from '../../bench/harness/measurement.js';
-import { resolveOptions } from '../../bench/harness/options.js';
-import { describeMovedLeaders } from '../../bench/harness/thread-notes.js';
-import { otherCpuBetween } from '../../bench/harness/other-programs.js';
+import { fitTimeouts } from '../../bench/harness/link-delays.ts';
+import { nameOf } from '../../bench/harness/measurement.ts';
+import { resolveOptions } from '../../bench/harness/options.ts';
+import { describeMovedLeaders } from '../../bench/harness/thread-notes.ts';
+import { otherCpuBetween } from '../../bench/harness/other-programs.ts';
 import {
   benchmark,
   drawCurves,
@@ -18,9 +18,9 @@ import {
   type Load,
   type LoadContext,
   type Measurement,
-} from '../../bench/index.js';
-import { ThreadMeter } from '../../src/consensus/metrics/thread-meter.js';
-import { runCommand } from '../support/cli/command.js';
+} from '../../bench/index.ts';
+import { ThreadMeter } from '../../src/consensus/metrics/thread-meter.ts';
+import { runCommand } from '../support/cli/command.ts';
 
 const test = suite('sweeps');
 

@@ -1,11 +1,11 @@
 /** The timeline of a row, its failures by code, and what its verdict rests on. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterWatch } from '../../bench/harness/cluster-watch.js';
-import { compare, drawChart, type Measurement } from '../../bench/index.js';
-import { ErrorCounter } from '../../bench/load/error-counts.js';
-import type { Cluster } from '../../src/index.js';
-import { measureServices } from './simulated-load.js';
+import { ClusterWatch } from '../../bench/harness/cluster-watch.ts';
+import { compare, drawChart, type Measurement } from '../../bench/index.ts';
+import { ErrorCounter } from '../../bench/load/error-counts.ts';
+import type { Cluster } from '../../src/index.ts';
+import { measureServices } from './simulated-load.ts';
 
 const test = suite('timeline');
 

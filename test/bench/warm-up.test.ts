@@ -1,14 +1,14 @@
 /** When the default warm-up ends, on a recorded series and on a simulated clock. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { storeLoads } from '../../bench/index.js';
-import { runClosedLoop } from '../../bench/load/closed-loop.js';
-import { isLevel } from '../../bench/load/level.js';
-import { WarmUp } from '../../bench/load/warm-up.js';
-import { median } from '../../bench/report/figure.js';
-import { createStepProgress } from '../../bench/report/progress.js';
-import { coldMix } from './cold-mix.js';
-import { assertNear, measureServices, simulate, tableOf, type Service } from './simulated-load.js';
+import { storeLoads } from '../../bench/index.ts';
+import { runClosedLoop } from '../../bench/load/closed-loop.ts';
+import { isLevel } from '../../bench/load/level.ts';
+import { WarmUp } from '../../bench/load/warm-up.ts';
+import { median } from '../../bench/report/figure.ts';
+import { createStepProgress } from '../../bench/report/progress.ts';
+import { coldMix } from './cold-mix.ts';
+import { assertNear, measureServices, simulate, tableOf, type Service } from './simulated-load.ts';
 
 const test = suite('warm-up');
 

@@ -1,11 +1,11 @@
 /** When the benchmark takes a cluster for warm, and what it makes of the rounds. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { drawCharts } from '../../bench/report/charts.js';
-import { isMet, type Figure } from '../../bench/report/figure.js';
-import { figuresOfLoad, isWarm, warmingFigures, type Measured } from '../../bench/kafka/warm-figures.js';
-import { questionsFor } from '../../bench/questions.js';
-import { must } from '../../src/base/errors/assert.js';
+import { drawCharts } from '../../bench/report/charts.ts';
+import { isMet, type Figure } from '../../bench/report/figure.ts';
+import { figuresOfLoad, isWarm, warmingFigures, type Measured } from '../../bench/kafka/warm-figures.ts';
+import { questionsFor } from '../../bench/questions.ts';
+import { must } from '../../src/base/errors/assert.ts';
 
 const test = suite('warm brokers');
 const series = (...loads: number[][]) => loads.map((rates) => rates.map((rate) => ({ rate, cpuUs: 1, wakeUps: 2 })));

@@ -1,6 +1,6 @@
 /** The rows for the faults of a user's calls, and for chaos. */
-import type { Cluster } from '../../src/index.js';
-import { PLAIN, shownBy, type MethodRows } from './rows.js';
+import type { Cluster } from '../../src/index.ts';
+import { PLAIN, shownBy, type MethodRows } from './rows.ts';
 
 export const CLUSTER = {
   disturbCalls: {

@@ -1,9 +1,9 @@
 /** Damages a valid metadata image, and runs the simulator's checks on the result. */
-import { TopicRecord, type Image } from '../../src/metadata/image.js';
-import { checkImage } from '../../src/metadata/invariants.js';
-import type { BrokerInfo, PartitionInfo, TopicInfo } from '../../src/metadata/model.js';
-import { demand } from '../../src/simulation/checks/violation.js';
-import { createNewestMachine } from '../metadata/newest-machine.js';
+import { TopicRecord, type Image } from '../../src/metadata/image.ts';
+import { checkImage } from '../../src/metadata/invariants.ts';
+import type { BrokerInfo, PartitionInfo, TopicInfo } from '../../src/metadata/model.ts';
+import { demand } from '../../src/simulation/checks/violation.ts';
+import { createNewestMachine } from '../metadata/newest-machine.ts';
 
 export interface Damage {
   readonly image?: Partial<Image>;

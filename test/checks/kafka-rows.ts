@@ -1,8 +1,8 @@
 /** The rows for brokers, their links, topics and consumer groups. */
 import * as assert from 'uvu/assert';
-import type { BrokerHandle, BrokerLinkHandle, Cluster, TopicHandle } from '../../src/index.js';
-import { codeOf } from '../support/clusters.js';
-import { PartitionClient } from '../support/kafka/partition-client.js';
+import type { BrokerHandle, BrokerLinkHandle, Cluster, TopicHandle } from '../../src/index.ts';
+import { codeOf } from '../support/clusters.ts';
+import { PartitionClient } from '../support/kafka/partition-client.ts';
 import {
   onCluster,
   PATIENT,
@@ -13,7 +13,7 @@ import {
   type Evidence,
   type MethodRows,
   type OnCluster,
-} from './rows.js';
+} from './rows.ts';
 
 const ORDERS = { topic: 'orders', partition: 0 };
 const STATE_FAULTS = 'cluster/kafka/faults/state-faults';

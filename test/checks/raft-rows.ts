@@ -1,9 +1,9 @@
 /** The rows for Raft nodes and their links. */
 import * as assert from 'uvu/assert';
-import type { Cluster, LinkFaults, LinkHandle, NodeHandle } from '../../src/index.js';
-import { codeOf } from '../support/clusters.js';
-import { eventually } from '../support/deadline.js';
-import { onCluster, PATIENT, PLAIN, refuses, shownBy, waitsUntil, type Evidence, type MethodRows } from './rows.js';
+import type { Cluster, LinkFaults, LinkHandle, NodeHandle } from '../../src/index.ts';
+import { codeOf } from '../support/clusters.ts';
+import { eventually } from '../support/deadline.ts';
+import { onCluster, PATIENT, PLAIN, refuses, shownBy, waitsUntil, type Evidence, type MethodRows } from './rows.ts';
 
 export const onNodes = onCluster({ nodes: 3 });
 

@@ -7,9 +7,9 @@ import type {
   RegistryFault,
   RequestFault,
   RequestRecord,
-} from '../../src/index.js';
-import { onBrokers, withClient } from './kafka-rows.js';
-import { onNodes } from './raft-rows.js';
+} from '../../src/index.ts';
+import { onBrokers, withClient } from './kafka-rows.ts';
+import { onNodes } from './raft-rows.ts';
 import {
   PATIENT,
   PLAIN,
@@ -20,7 +20,7 @@ import {
   warns,
   type Evidence,
   type MethodRows,
-} from './rows.js';
+} from './rows.ts';
 
 const error = 'NOT_LEADER_OR_FOLLOWER';
 const REQUESTS = 'cluster/kafka/faults/request-faults';

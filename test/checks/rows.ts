@@ -1,9 +1,9 @@
 /** The kinds of rows in the table, and the assertions that they share. */
 import * as assert from 'uvu/assert';
-import type { Cluster, ClusterOptions } from '../../src/index.js';
-import { withSharedCluster } from '../support/clusters.js';
-import { eventually, withDeadline } from '../support/deadline.js';
-import { readProjectFile } from '../support/project/repository.js';
+import type { Cluster, ClusterOptions } from '../../src/index.ts';
+import { withSharedCluster } from '../support/clusters.ts';
+import { eventually, withDeadline } from '../support/deadline.ts';
+import { readProjectFile } from '../support/project/repository.ts';
 
 export type Evidence = () => void | Promise<void>;
 export type OnCluster = (body: (cluster: Cluster) => Promise<void>) => Evidence;

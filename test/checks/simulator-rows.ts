@@ -1,14 +1,14 @@
 /** The rows for the simulator's named checks. Each shows a failure under exactly that name. */
 import * as assert from 'uvu/assert';
-import { claimTerm, createHistory } from '../../src/simulation/checks/history.js';
-import { describeFailure, type Check } from '../../src/simulation/checks/violation.js';
-import { Ledger } from '../../src/simulation/replication/ledger.js';
-import { searchDefect } from '../simulation/defective-core.js';
-import type { DetectorName, SeededDefect } from '../simulation/seeded-defect.js';
-import { SEEDED_DEFECTS } from '../simulation/seeded-defects.js';
-import { resultsInTable } from '../simulation/seeded-table.js';
-import { checkDamaged, type Damage } from './damaged-metadata.js';
-import { shownBy, type Row } from './rows.js';
+import { claimTerm, createHistory } from '../../src/simulation/checks/history.ts';
+import { describeFailure, type Check } from '../../src/simulation/checks/violation.ts';
+import { Ledger } from '../../src/simulation/replication/ledger.ts';
+import { searchDefect } from '../simulation/defective-core.ts';
+import type { DetectorName, SeededDefect } from '../simulation/seeded-defect.ts';
+import { SEEDED_DEFECTS } from '../simulation/seeded-defects.ts';
+import { resultsInTable } from '../simulation/seeded-table.ts';
+import { checkDamaged, type Damage } from './damaged-metadata.ts';
+import { shownBy, type Row } from './rows.ts';
 
 type Failure = (check: string) => void | Promise<void>;
 

@@ -1,11 +1,11 @@
 /** The rows for the metadata store, its groups and its views. `propose` and `query` stand for all writes and reads. */
 import * as assert from 'uvu/assert';
-import type { GroupApi, MetadataStore, MetadataView } from '../../src/index.js';
-import { codeOf } from '../support/clusters.js';
-import { registerBrokers } from '../support/clusters.js';
-import { eventually } from '../support/deadline.js';
-import { needsQuorum, onNodes, write } from './raft-rows.js';
-import { PATIENT, PLAIN, waitsUntil, type MethodRows } from './rows.js';
+import type { GroupApi, MetadataStore, MetadataView } from '../../src/index.ts';
+import { codeOf } from '../support/clusters.ts';
+import { registerBrokers } from '../support/clusters.ts';
+import { eventually } from '../support/deadline.ts';
+import { needsQuorum, onNodes, write } from './raft-rows.ts';
+import { PATIENT, PLAIN, waitsUntil, type MethodRows } from './rows.ts';
 
 export const STORE: MethodRows<MetadataStore> = {
   propose: {

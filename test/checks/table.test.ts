@@ -4,14 +4,14 @@
  * @long It runs two clusters, and simulations with planted defects.
  */
 import { suite } from 'uvu';
-import type { Cluster } from '../../src/index.js';
-import * as calls from './call-rows.js';
-import * as kafka from './kafka-rows.js';
-import * as raft from './raft-rows.js';
-import * as requests from './request-rows.js';
-import type { MethodRows, Row } from './rows.js';
-import { CHECKS } from './simulator-rows.js';
-import * as store from './store-rows.js';
+import type { Cluster } from '../../src/index.ts';
+import * as calls from './call-rows.ts';
+import * as kafka from './kafka-rows.ts';
+import * as raft from './raft-rows.ts';
+import * as requests from './request-rows.ts';
+import type { MethodRows, Row } from './rows.ts';
+import { CHECKS } from './simulator-rows.ts';
+import * as store from './store-rows.ts';
 
 const test = suite('waits, faults and checks');
 

@@ -10,12 +10,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packageVersion } from '../../src/base/versions/package-version.js';
-import { allVerbs } from '../support/cli/command-tree.js';
-import { cannedAnswers } from '../support/cli/canned-cluster.js';
-import { runCommand, type CommandResult } from '../support/cli/command.js';
-import { runInProcess } from '../support/cli/in-process.js';
-import { fakeService } from '../support/cli/fake-service.js';
+import { packageVersion } from '../../src/base/versions/package-version.ts';
+import { allVerbs } from '../support/cli/command-tree.ts';
+import { cannedAnswers } from '../support/cli/canned-cluster.ts';
+import { runCommand, type CommandResult } from '../support/cli/command.ts';
+import { runInProcess } from '../support/cli/in-process.ts';
+import { fakeService } from '../support/cli/fake-service.ts';
 
 const test = suite('bad input');
 

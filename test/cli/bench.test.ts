@@ -8,9 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CommandError } from '../../src/cli/errors.js';
-import { runProgram } from '../../src/cli/programs.js';
-import { runCommand } from '../support/cli/command.js';
+import { CommandError } from '../../src/cli/errors.ts';
+import { runProgram } from '../../src/cli/programs.ts';
+import { runCommand } from '../support/cli/command.ts';
 
 const test = suite('conclave bench');
 

@@ -7,10 +7,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { cannedAnswers } from '../support/cli/canned-cluster.js';
-import { mainFile } from '../support/cli/command.js';
-import { withDeadline } from '../support/deadline.js';
-import { fakeService, type Answering } from '../support/cli/fake-service.js';
+import { cannedAnswers } from '../support/cli/canned-cluster.ts';
+import { mainFile } from '../support/cli/command.ts';
+import { withDeadline } from '../support/deadline.ts';
+import { fakeService, type Answering } from '../support/cli/fake-service.ts';
 
 const test = suite('closed pipe');
 

@@ -1,11 +1,11 @@
 /** The command line: arguments in, and options or one line of error out. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseCommandLine, type Request } from '../../src/cli/command-line.js';
-import { CommandError } from '../../src/cli/errors.js';
-import type { UpRequest } from '../../src/cli/up/up-command.js';
-import { readProjectFile } from '../support/project/repository.js';
-import { helpOf } from '../support/cli/command-tree.js';
+import { parseCommandLine, type Request } from '../../src/cli/command-line.ts';
+import { CommandError } from '../../src/cli/errors.ts';
+import type { UpRequest } from '../../src/cli/up/up-command.ts';
+import { readProjectFile } from '../support/project/repository.ts';
+import { helpOf } from '../support/cli/command-tree.ts';
 
 const test = suite('command line');
 

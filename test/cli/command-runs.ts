@@ -2,7 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import type { CommandResult } from '../support/cli/command.js';
+import type { CommandResult } from '../support/cli/command.ts';
 
 /** Returns the path. */
 export async function writeTopics(folder: string, name: string, ...lines: readonly string[]): Promise<string> {

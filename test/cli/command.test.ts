@@ -7,10 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runCommand, startCommand } from '../support/cli/command.js';
-import { isInFull } from '../support/in-full.js';
-import { MANY_TOPICS } from '../support/kafka/many-topics.js';
-import { assertFailure, ONE_BROKER, summaryOf, writeTopics } from './command-runs.js';
+import { runCommand, startCommand } from '../support/cli/command.ts';
+import { isInFull } from '../support/in-full.ts';
+import { MANY_TOPICS } from '../support/kafka/many-topics.ts';
+import { assertFailure, ONE_BROKER, summaryOf, writeTopics } from './command-runs.ts';
 
 const test = suite('command');
 

@@ -1,10 +1,10 @@
 /** The completion scripts, in the shells that are installed. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseCommandLine } from '../../src/cli/command-line.js';
-import { CommandError } from '../../src/cli/errors.js';
-import { allVerbs } from '../support/cli/command-tree.js';
-import { proposedBy, type Shell } from '../support/cli/shell-completion.js';
+import { parseCommandLine } from '../../src/cli/command-line.ts';
+import { CommandError } from '../../src/cli/errors.ts';
+import { allVerbs } from '../support/cli/command-tree.ts';
+import { proposedBy, type Shell } from '../support/cli/shell-completion.ts';
 
 const test = suite('completion');
 

@@ -1,7 +1,7 @@
 /** Ctrl-C pressed once, pressed twice, and received twice for one press. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createInterrupts, type Interruption, type Interrupts } from '../../src/cli/interrupts.js';
+import { createInterrupts, type Interruption, type Interrupts } from '../../src/cli/interrupts.ts';
 
 const test = suite('interrupts');
 

@@ -6,11 +6,11 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { inRepository } from '../launchers/programs.js';
-import { mainFile, runCommand } from '../support/cli/command.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { runProgram } from '../support/project/installed-package.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { inRepository } from '../launchers/programs.ts';
+import { mainFile, runCommand } from '../support/cli/command.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { runProgram } from '../support/project/installed-package.ts';
 
 const test = suite('next steps');
 const BANK = inRepository('dist/test/support/machines/bank-machine.js');

@@ -1,10 +1,10 @@
 /** The command chooses its advice by an error's code and details, never by its message. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { describeError } from '../../src/cli/errors.js';
-import { refusalIn } from '../../src/cli/remote/remote.js';
-import { errorOf } from '../../src/etcd/log/failure-tracker.js';
-import { notInVersion } from '../../src/definitions/calls/methods.js';
+import { describeError } from '../../src/cli/errors.ts';
+import { refusalIn } from '../../src/cli/remote/remote.ts';
+import { errorOf } from '../../src/etcd/log/failure-tracker.ts';
+import { notInVersion } from '../../src/definitions/calls/methods.ts';
 
 const test = suite("the command's advice");
 const shown = (code: string, message: string, details: object): string =>

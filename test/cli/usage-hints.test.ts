@@ -1,8 +1,8 @@
 /** Command lines of Kafka's own tools, kcat and rpk: each works, or its error says what to write here. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseCommandLine } from '../../src/cli/command-line.js';
-import { describeError } from '../../src/cli/errors.js';
+import { parseCommandLine } from '../../src/cli/command-line.ts';
+import { describeError } from '../../src/cli/errors.ts';
 
 function complaintOf(line: string): string {
   try {

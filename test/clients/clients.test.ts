@@ -5,13 +5,13 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import type { Cluster } from '../../src/index.js';
-import { casesOf } from '../support/in-full.js';
-import { startCluster } from './clusters.js';
-import { CLIENTS, fromPypi } from './clients.js';
-import { endAll, startLines } from './line-process.js';
-import { tryClient } from './try-client.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { Cluster } from '../../src/index.ts';
+import { casesOf } from '../support/in-full.ts';
+import { startCluster } from './clusters.ts';
+import { CLIENTS, fromPypi } from './clients.ts';
+import { endAll, startLines } from './line-process.ts';
+import { tryClient } from './try-client.ts';
 
 const test = suite('Kafka clients');
 let cluster: Cluster;

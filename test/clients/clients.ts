@@ -5,12 +5,12 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findProgram } from '../../bench/peers/availability.js';
-import { buildWithGo, installWithNpm, installWithPip } from '../support/project/downloads.js';
-import { runProgram } from '../support/project/installed-package.js';
-import { findKafkaJars, kafkaTool } from '../support/kafka/kafka-jars.js';
-import { repositoryRoot } from '../support/project/repository.js';
-import type { Words } from './line-process.js';
+import { findProgram } from '../../bench/peers/availability.ts';
+import { buildWithGo, installWithNpm, installWithPip } from '../support/project/downloads.ts';
+import { runProgram } from '../support/project/installed-package.ts';
+import { findKafkaJars, kafkaTool } from '../support/kafka/kafka-jars.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
+import type { Words } from './line-process.ts';
 
 export interface KafkaClient {
   /** Creates the topic with three partitions. */

@@ -2,8 +2,8 @@
  * Clusters for real clients. Their brokers are eager, as are those of the launchers and of drills, unless the variable
  * below is `false`. The proof sets it, to run the same tests with Kafka's waits.
  */
-import { startCluster as start, type Cluster, type ClusterOptions } from '../../src/index.js';
-import { withCluster as withAny } from '../support/clusters.js';
+import { startCluster as start, type Cluster, type ClusterOptions } from '../../src/index.ts';
+import { withCluster as withAny } from '../support/clusters.ts';
 
 export const EAGER = 'CONCLAVE_TEST_EAGER';
 

@@ -6,11 +6,11 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { withCluster } from './clusters.js';
-import { eventually } from '../support/deadline.js';
-import { findKafkaJars, kafkaTool } from '../support/kafka/kafka-jars.js';
-import { endAll, startLines, type LineProcess } from './line-process.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { withCluster } from './clusters.ts';
+import { eventually } from '../support/deadline.ts';
+import { findKafkaJars, kafkaTool } from '../support/kafka/kafka-jars.ts';
+import { endAll, startLines, type LineProcess } from './line-process.ts';
 
 const test = suite('Kafka clients: consumer protocol');
 

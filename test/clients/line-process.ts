@@ -1,7 +1,7 @@
 /** A client as a program that reads and prints lines, and is killed at a deadline. */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { eventually, withDeadline } from '../support/deadline.js';
+import { eventually, withDeadline } from '../support/deadline.ts';
 
 const DEADLINE_MS = 180_000;
 

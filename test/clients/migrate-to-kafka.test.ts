@@ -6,17 +6,17 @@
 import kafkajs, { CompressionTypes, Kafka, logLevel, type KafkaMessage, type Message } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SHORT_RUN } from '../../bench/kafka/jars.js';
-import { startKafka } from '../../bench/kafka/server.js';
-import { packageVersion } from '../../src/base/versions/package-version.js';
-import { startCluster, type Cluster } from '../../src/index.js';
-import { streamsGroupHeartbeat } from '../../src/kafka/protocol/schemas/streams-groups.js';
-import { withCluster } from './clusters.js';
-import { runCommand, startCommand } from '../support/cli/command.js';
-import { eventually } from '../support/deadline.js';
-import { alterShareGroupOffsets, ask, describeShareGroupOffsets } from '../support/kafka/kafka-client.js';
-import { findKafkaJars } from '../support/kafka/kafka-jars.js';
-import { withService } from '../support/service/service.js';
+import { SHORT_RUN } from '../../bench/kafka/jars.ts';
+import { startKafka } from '../../bench/kafka/server.ts';
+import { packageVersion } from '../../src/base/versions/package-version.ts';
+import { startCluster, type Cluster } from '../../src/index.ts';
+import { streamsGroupHeartbeat } from '../../src/kafka/protocol/schemas/streams-groups.ts';
+import { withCluster } from './clusters.ts';
+import { runCommand, startCommand } from '../support/cli/command.ts';
+import { eventually } from '../support/deadline.ts';
+import { alterShareGroupOffsets, ask, describeShareGroupOffsets } from '../support/kafka/kafka-client.ts';
+import { findKafkaJars } from '../support/kafka/kafka-jars.ts';
+import { withService } from '../support/service/service.ts';
 
 const test = suite('migration to Apache Kafka');
 

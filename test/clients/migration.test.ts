@@ -6,10 +6,10 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withCluster } from './clusters.js';
-import { eventually } from '../support/deadline.js';
-import { findKafkaJars, kafkaTool } from '../support/kafka/kafka-jars.js';
-import { endAll, startLines, type LineProcess } from './line-process.js';
+import { withCluster } from './clusters.ts';
+import { eventually } from '../support/deadline.ts';
+import { findKafkaJars, kafkaTool } from '../support/kafka/kafka-jars.ts';
+import { endAll, startLines, type LineProcess } from './line-process.ts';
 
 const test = suite('Kafka clients: change of the group protocol');
 

@@ -7,11 +7,11 @@ import { join } from 'node:path';
 import { CompressionTypes, Kafka, logLevel, type Producer } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withCluster } from './clusters.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { eventually } from '../support/deadline.js';
-import { findKafkaJars, kafkaTool } from '../support/kafka/kafka-jars.js';
-import { startLines } from './line-process.js';
+import { withCluster } from './clusters.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { eventually } from '../support/deadline.ts';
+import { findKafkaJars, kafkaTool } from '../support/kafka/kafka-jars.ts';
+import { startLines } from './line-process.ts';
 
 const test = suite('segments');
 

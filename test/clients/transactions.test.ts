@@ -2,9 +2,9 @@
 import { Kafka, logLevel, type Producer } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../src/index.js';
-import { startCluster } from './clusters.js';
-import { eventually } from '../support/deadline.js';
+import type { Cluster } from '../../src/index.ts';
+import { startCluster } from './clusters.ts';
+import { eventually } from '../support/deadline.ts';
 
 const test = suite('transactions of kafkajs');
 let cluster: Cluster;

@@ -1,10 +1,10 @@
 /** What every tested client does. The leading broker is killed while it writes and reads. */
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import type { Cluster } from '../../src/index.js';
-import { eventually } from '../support/deadline.js';
-import type { KafkaClient } from './clients.js';
-import { startLines, type Words } from './line-process.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { Cluster } from '../../src/index.ts';
+import { eventually } from '../support/deadline.ts';
+import type { KafkaClient } from './clients.ts';
+import { startLines, type Words } from './line-process.ts';
 
 const run = (words: Words): Promise<readonly string[]> => startLines(words).end();
 

@@ -6,9 +6,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster, type ClusterOptions, type MetadataStore } from '../../src/index.js';
-import { codeOf, registerBrokers, withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
+import { startCluster, type Cluster, type ClusterOptions, type MetadataStore } from '../../src/index.ts';
+import { codeOf, registerBrokers, withCluster } from '../support/clusters.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
 
 const HOSTILE_NAMES = ['__proto__', 'constructor', 'toString', 'hasOwnProperty', 'prototype', '0', '-1', 'NaN'];
 

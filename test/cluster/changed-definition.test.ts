@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../src/index.js';
-import { leaderAndFollowers, withCluster } from '../support/clusters.js';
-import { eventually } from '../support/deadline.js';
-import till from '../support/machines/till-machine.js';
-import { warningsOf } from '../support/warnings.js';
+import type { Cluster } from '../../src/index.ts';
+import { leaderAndFollowers, withCluster } from '../support/clusters.ts';
+import { eventually } from '../support/deadline.ts';
+import till from '../support/machines/till-machine.ts';
+import { warningsOf } from '../support/warnings.ts';
 
 const test = suite('a changed definition in a data folder');
 let dataDir = '';

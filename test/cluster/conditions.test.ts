@@ -1,9 +1,9 @@
 /** The option `expect` of the store's writes. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import type { ClusterError, MetadataStore, PartitionInfo } from '../../src/index.js';
-import { codeOf, registerBrokers, withSharedCluster } from '../support/clusters.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { ClusterError, MetadataStore, PartitionInfo } from '../../src/index.ts';
+import { codeOf, registerBrokers, withSharedCluster } from '../support/clusters.ts';
 
 const test = suite('writes with a condition');
 

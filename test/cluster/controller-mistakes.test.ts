@@ -1,9 +1,9 @@
 /** A controller's ordinary mistakes are refused, and change nothing. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import type { BrowsedPartition, BrowsePage, Cluster, MetadataStore } from '../../src/index.js';
-import { codeOf, registerBrokers, startTestCluster } from '../support/clusters.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { BrowsedPartition, BrowsePage, Cluster, MetadataStore } from '../../src/index.ts';
+import { codeOf, registerBrokers, startTestCluster } from '../support/clusters.ts';
 
 const test = suite('mistakes of a controller');
 const SHAPE = { partitions: 1, replicationFactor: 2, assignment: [[1, 2]] };

@@ -1,9 +1,9 @@
 /** A cluster continues to work while a test suite has replaced the real timers by fake ones for its own code. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster, type MetadataStore } from '../../src/index.js';
-import { codeOf, leaderAndFollowers, withCluster } from '../support/clusters.js';
-import { withFakeTimers } from '../support/runtime/fake-timers.js';
+import { startCluster, type Cluster, type MetadataStore } from '../../src/index.ts';
+import { codeOf, leaderAndFollowers, withCluster } from '../support/clusters.ts';
+import { withFakeTimers } from '../support/runtime/fake-timers.ts';
 
 const test = suite('fake timers');
 const topic = { partitions: 1, replicationFactor: 1 };

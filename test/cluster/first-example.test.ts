@@ -1,9 +1,9 @@
 /** The example from the report behind this project, call by call, on three nodes. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { defaultTopicConfig } from '../../src/index.js';
-import { equalState, registerBrokers, withCluster } from '../support/clusters.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { defaultTopicConfig } from '../../src/index.ts';
+import { equalState, registerBrokers, withCluster } from '../support/clusters.ts';
 
 const test = suite('the first example');
 

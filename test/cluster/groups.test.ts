@@ -4,10 +4,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError, type Cluster, type MetadataStore } from '../../src/index.js';
-import { codeOf, equalState, leaderAndFollowers, registerBrokers, withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { eventually } from '../support/deadline.js';
+import { ClusterError, type Cluster, type MetadataStore } from '../../src/index.ts';
+import { codeOf, equalState, leaderAndFollowers, registerBrokers, withCluster } from '../support/clusters.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { eventually } from '../support/deadline.ts';
 
 const test = suite('consumer groups');
 

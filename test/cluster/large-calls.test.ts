@@ -2,9 +2,9 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { codeOf, withCluster } from '../support/clusters.js';
-import failing from '../support/machines/failing-machine.js';
-import jobs from '../support/machines/jobs-machine.js';
+import { codeOf, withCluster } from '../support/clusters.ts';
+import failing from '../support/machines/failing-machine.ts';
+import jobs from '../support/machines/jobs-machine.ts';
 
 const test = suite('large calls');
 const stateMachine = new URL('../support/machines/failing-machine.js', import.meta.url);

@@ -1,10 +1,10 @@
 /** The entries of each node's log, as users see them. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { LogEntry } from '../../src/index.js';
-import { codeOf, leaderAndFollowers, withCluster } from '../support/clusters.js';
-import { eventually } from '../support/deadline.js';
-import { ask, withService } from '../support/service/service.js';
+import type { LogEntry } from '../../src/index.ts';
+import { codeOf, leaderAndFollowers, withCluster } from '../support/clusters.ts';
+import { eventually } from '../support/deadline.ts';
+import { ask, withService } from '../support/service/service.ts';
 
 const test = suite('log entries');
 

@@ -1,7 +1,7 @@
 /** Where a cluster places topics: the same seed gives the same placement, on every node. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { equalState, withCluster } from '../support/clusters.js';
+import { equalState, withCluster } from '../support/clusters.ts';
 
 const test = suite('placement in a cluster');
 

@@ -4,9 +4,9 @@
  * @long It waits until clusters rest.
  */
 import { suite } from 'uvu';
-import type { Cluster } from '../../src/index.js';
-import { leaderAndFollowers, withCluster } from '../support/clusters.js';
-import { eventually } from '../support/deadline.js';
+import type { Cluster } from '../../src/index.ts';
+import { leaderAndFollowers, withCluster } from '../support/clusters.ts';
+import { eventually } from '../support/deadline.ts';
 
 const test = suite('rest');
 

@@ -4,10 +4,10 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster, MetadataStore } from '../../src/index.js';
-import { withCluster } from '../support/clusters.js';
-import { eventually } from '../support/deadline.js';
-import bank from '../support/machines/bank-machine.js';
+import type { Cluster, MetadataStore } from '../../src/index.ts';
+import { withCluster } from '../support/clusters.ts';
+import { eventually } from '../support/deadline.ts';
+import bank from '../support/machines/bank-machine.ts';
 
 const test = suite('results of calls');
 const PATIENT = { nodes: 1, proposalTimeoutMs: 60_000 };

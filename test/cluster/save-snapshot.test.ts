@@ -7,11 +7,11 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { restoreSnapshot } from '../../src/index.js';
-import { registerBrokers, whileWriting, withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { isInFull } from '../support/in-full.js';
-import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
+import { restoreSnapshot } from '../../src/index.ts';
+import { registerBrokers, whileWriting, withCluster } from '../support/clusters.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { isInFull } from '../support/in-full.ts';
+import ledger, { ledgerAt } from '../support/machines/ledger-machine.ts';
 
 const test = suite('a backup of a running cluster');
 const OPTIONS = { stateMachine: ledgerAt('version=2'), proposalTimeoutMs: 120_000 };

@@ -1,9 +1,9 @@
 /** A user's own state machine: a counter that two clients increase. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster } from '../../src/index.js';
-import { codeOf, equalState, leaderAndFollowers, withCluster } from '../support/clusters.js';
-import { eventually } from '../support/deadline.js';
+import { startCluster } from '../../src/index.ts';
+import { codeOf, equalState, leaderAndFollowers, withCluster } from '../support/clusters.ts';
+import { eventually } from '../support/deadline.ts';
 
 const counter = new URL('../support/machines/counter-machine.js', import.meta.url);
 const number = (value: number): Uint8Array => new Uint8Array([value]);

@@ -12,9 +12,9 @@ import {
   type ClusterMetadata,
   type MetadataView,
   type Operation,
-} from '../../src/index.js';
-import { codeOf, leaderAndFollowers, registerBrokers, withCluster } from '../support/clusters.js';
-import { changeLeadersUntilStopped, writesGoOn } from '../support/storage/writers.js';
+} from '../../src/index.ts';
+import { codeOf, leaderAndFollowers, registerBrokers, withCluster } from '../support/clusters.ts';
+import { changeLeadersUntilStopped, writesGoOn } from '../support/storage/writers.ts';
 
 type Records = Pick<ClusterMetadata, 'brokers' | 'topics' | 'partitions'>;
 

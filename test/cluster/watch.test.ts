@@ -12,11 +12,11 @@ import {
   type MetadataEvent,
   type MetadataStore,
   type WatchedChange,
-} from '../../src/index.js';
-import { equalState, leaderAndFollowers, registerBrokers, withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { heldBytes } from '../support/runtime/memory.js';
-import { changeLeadersUntilStopped, writesGoOn } from '../support/storage/writers.js';
+} from '../../src/index.ts';
+import { equalState, leaderAndFollowers, registerBrokers, withCluster } from '../support/clusters.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { heldBytes } from '../support/runtime/memory.ts';
+import { changeLeadersUntilStopped, writesGoOn } from '../support/storage/writers.ts';
 
 /** The number of changes that are kept for a consumer that does not read. */
 const UNREAD = 10_000;

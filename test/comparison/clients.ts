@@ -1,20 +1,20 @@
 /** The connections of one run to one cluster. Operations send all their requests through it. */
-import { must } from '../../src/base/errors/assert.js';
-import { authenticate } from '../../src/kafka/client/authentication.js';
-import { Connection, ConnectionLost } from '../../src/kafka/client/connection.js';
-import type { Api, RequestOf } from '../../src/kafka/protocol/api.js';
-import { NO_UUID, type Draft, type Fields, type Message } from '../../src/kafka/protocol/fields.js';
-import { readResponse, writeRequest } from '../../src/kafka/protocol/frames.js';
-import { releaseOf } from '../../src/kafka/protocol/releases.js';
-import type { createTopics } from '../../src/kafka/protocol/schemas/administration.js';
-import { apiVersions, metadata } from '../../src/kafka/protocol/schemas/cluster.js';
-import { findCoordinator } from '../../src/kafka/protocol/schemas/groups.js';
-import { alterClientQuotas, describeClientQuotas } from '../../src/kafka/protocol/schemas/quotas.js';
-import { pause, within } from '../support/runtime/pause.js';
-import { Names, PASSWORD } from './names.js';
-import { messagesIn, Normaliser } from './normaliser.js';
-import { STOPPED_ID, type Outages, type Participant } from './outages.js';
-import { Transcript } from './transcript.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { authenticate } from '../../src/kafka/client/authentication.ts';
+import { Connection, ConnectionLost } from '../../src/kafka/client/connection.ts';
+import type { Api, RequestOf } from '../../src/kafka/protocol/api.ts';
+import { NO_UUID, type Draft, type Fields, type Message } from '../../src/kafka/protocol/fields.ts';
+import { readResponse, writeRequest } from '../../src/kafka/protocol/frames.ts';
+import { releaseOf } from '../../src/kafka/protocol/releases.ts';
+import type { createTopics } from '../../src/kafka/protocol/schemas/administration.ts';
+import { apiVersions, metadata } from '../../src/kafka/protocol/schemas/cluster.ts';
+import { findCoordinator } from '../../src/kafka/protocol/schemas/groups.ts';
+import { alterClientQuotas, describeClientQuotas } from '../../src/kafka/protocol/schemas/quotas.ts';
+import { pause, within } from '../support/runtime/pause.ts';
+import { Names, PASSWORD } from './names.ts';
+import { messagesIn, Normaliser } from './normaliser.ts';
+import { STOPPED_ID, type Outages, type Participant } from './outages.ts';
+import { Transcript } from './transcript.ts';
 
 export const BROKER_IDS = [1, 2, 3] as const;
 

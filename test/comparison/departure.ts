@@ -3,7 +3,7 @@
  * those.
  */
 import { readdirSync } from 'node:fs';
-import type { Json } from './normaliser.js';
+import type { Json } from './normaliser.ts';
 
 /** One place where two normalised responses differ. */
 export interface Difference {

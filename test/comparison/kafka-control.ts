@@ -1,16 +1,16 @@
 /** Stops and restarts a broker in the JVM of `Brokers.java`. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { INTERNAL_TOPICS } from '../../src/kafka/protocol/internal-topics.js';
-import { parseAddress } from '../../src/kafka/broker/endpoints.js';
-import { ErrorCode } from '../../src/kafka/protocol/error-codes.js';
-import { electLeaders } from '../../src/kafka/protocol/schemas/administration.js';
-import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
-import { listGroups } from '../../src/kafka/protocol/schemas/groups.js';
-import { initProducerId } from '../../src/kafka/protocol/schemas/records.js';
-import { listTransactions } from '../../src/kafka/protocol/schemas/transactions.js';
-import { Clients } from './clients.js';
-import { Outages, STOPPED_ID } from './outages.js';
+import { INTERNAL_TOPICS } from '../../src/kafka/protocol/internal-topics.ts';
+import { parseAddress } from '../../src/kafka/broker/endpoints.ts';
+import { ErrorCode } from '../../src/kafka/protocol/error-codes.ts';
+import { electLeaders } from '../../src/kafka/protocol/schemas/administration.ts';
+import { metadata } from '../../src/kafka/protocol/schemas/cluster.ts';
+import { listGroups } from '../../src/kafka/protocol/schemas/groups.ts';
+import { initProducerId } from '../../src/kafka/protocol/schemas/records.ts';
+import { listTransactions } from '../../src/kafka/protocol/schemas/transactions.ts';
+import { Clients } from './clients.ts';
+import { Outages, STOPPED_ID } from './outages.ts';
 
 /** `control`: the address at which the JVM takes commands. */
 export function kafkaAt(addresses: readonly string[], control: string) {

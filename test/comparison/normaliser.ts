@@ -3,10 +3,10 @@
  * the time, and the order of lists that come from hash tables. It also drops what belongs to other runs.
  */
 import { createHash } from 'node:crypto';
-import { NO_UUID } from '../../src/kafka/protocol/fields.js';
-import { batchesIn, readHeader } from '../../src/kafka/protocol/record-batch.js';
-import { readStoredRecords } from '../../src/kafka/protocol/stored-records.js';
-import { isForeign, type Names } from './names.js';
+import { NO_UUID } from '../../src/kafka/protocol/fields.ts';
+import { batchesIn, readHeader } from '../../src/kafka/protocol/record-batch.ts';
+import { readStoredRecords } from '../../src/kafka/protocol/stored-records.ts';
+import { isForeign, type Names } from './names.ts';
 
 export type Json = string | number | boolean | null | readonly Json[] | { readonly [name: string]: Json };
 

@@ -1,10 +1,10 @@
 /** Brokers with an older `kafkaVersion` respond to the recorded sequences as that release did. */
 import { test } from 'uvu';
-import { OLDER_RELEASES, scenariosOf } from './older-releases.js';
-import { assertReplay } from './replay.js';
-import { loadScenarios } from './scenario.js';
-import { startConclave } from './sides.js';
-import { isInFull } from '../support/in-full.js';
+import { OLDER_RELEASES, scenariosOf } from './older-releases.ts';
+import { assertReplay } from './replay.ts';
+import { loadScenarios } from './scenario.ts';
+import { startConclave } from './sides.ts';
+import { isInFull } from '../support/in-full.ts';
 
 const all = await loadScenarios();
 const lastSeed = isInFull ? Infinity : 1;

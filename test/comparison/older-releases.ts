@@ -1,7 +1,7 @@
 /** The older releases of Apache Kafka with which brokers of the same `kafkaVersion` are compared. */
-import { must } from '../../src/base/errors/assert.js';
-import { findBrokerJars, findKafkaJars } from '../support/kafka/kafka-jars.js';
-import type { Scenario } from './scenario.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { findBrokerJars, findKafkaJars } from '../support/kafka/kafka-jars.ts';
+import type { Scenario } from './scenario.ts';
 
 interface OlderRelease {
   readonly version: string;

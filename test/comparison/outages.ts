@@ -3,7 +3,7 @@
  * every run that has joined is waiting for that.
  */
 import { EventEmitter, once } from 'node:events';
-import { pause } from '../support/runtime/pause.js';
+import { pause } from '../support/runtime/pause.ts';
 
 export const STOPPED_ID = 3;
 

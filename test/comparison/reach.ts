@@ -1,8 +1,8 @@
 /** Counts what sequences have reached. */
-import { APIS } from '../../src/kafka/broker/apis/handlers.js';
-import { oldestInKafka } from '../../src/kafka/broker/apis/shared/old-versions.js';
-import { errorsIn } from './sequence.js';
-import type { Observation } from './transcript.js';
+import { APIS } from '../../src/kafka/broker/apis/handlers.ts';
+import { oldestInKafka } from '../../src/kafka/broker/apis/shared/old-versions.ts';
+import { errorsIn } from './sequence.ts';
+import type { Observation } from './transcript.ts';
 
 const API_NAMES = new Set(Array.from(APIS.values(), ({ name }) => name));
 

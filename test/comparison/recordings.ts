@@ -5,8 +5,8 @@
  */
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
-import type { Scenario, Step } from './scenario.js';
-import type { Observation } from './transcript.js';
+import type { Scenario, Step } from './scenario.ts';
+import type { Observation } from './transcript.ts';
 
 export interface Script {
   /** A seed, or why the script was kept. */

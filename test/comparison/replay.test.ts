@@ -4,12 +4,12 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isInFull } from '../support/in-full.js';
-import { Reach } from './reach.js';
-import { readRecordings } from './recordings.js';
-import { assertReplay } from './replay.js';
-import { loadScenarios } from './scenario.js';
-import { startConclave, type Side } from './sides.js';
+import { isInFull } from '../support/in-full.ts';
+import { Reach } from './reach.ts';
+import { readRecordings } from './recordings.ts';
+import { assertReplay } from './replay.ts';
+import { loadScenarios } from './scenario.ts';
+import { startConclave, type Side } from './sides.ts';
 
 const scenarios = await loadScenarios();
 const lastSeed = isInFull ? Infinity : 1;

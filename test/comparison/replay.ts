@@ -1,11 +1,11 @@
 /** Replays Kafka's recorded responses on Conclave. */
 import * as assert from 'uvu/assert';
-import { loadDepartures } from './departure.js';
-import { readRecordings } from './recordings.js';
-import type { Scenario } from './scenario.js';
-import { inLanes, runSequence, scriptOf } from './sequence.js';
-import type { Side } from './sides.js';
-import { Transcript } from './transcript.js';
+import { loadDepartures } from './departure.ts';
+import { readRecordings } from './recordings.ts';
+import type { Scenario } from './scenario.ts';
+import { inLanes, runSequence, scriptOf } from './sequence.ts';
+import type { Side } from './sides.ts';
+import { Transcript } from './transcript.ts';
 
 const LANES = 8;
 const MAX_SHOWN_SCRIPTS = 3;

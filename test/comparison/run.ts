@@ -1,17 +1,17 @@
 /** `npm run compare`: compares generated sequences with Apache Kafka, or records its responses. */
 import { randomInt } from 'node:crypto';
 import { Command, Option } from 'commander';
-import { countUpTo } from '../../src/cli/options.js';
-import { loadDepartures } from './departure.js';
-import { kafkaAt } from './kafka-control.js';
-import { MAX_LANES } from './names.js';
-import { jarsOf, OLDER_RELEASES, scenariosOf } from './older-releases.js';
-import { Reach } from './reach.js';
-import { keepScript, readRecordings, readScripts, writeRecordings, type Recording } from './recordings.js';
-import { drawSequence, loadScenarios, type Scenario } from './scenario.js';
-import { Search, type Compared } from './search.js';
-import { inLanes, scriptOf, signatureOf } from './sequence.js';
-import { startConclave, startKafka } from './sides.js';
+import { countUpTo } from '../../src/cli/options.ts';
+import { loadDepartures } from './departure.ts';
+import { kafkaAt } from './kafka-control.ts';
+import { MAX_LANES } from './names.ts';
+import { jarsOf, OLDER_RELEASES, scenariosOf } from './older-releases.ts';
+import { Reach } from './reach.ts';
+import { keepScript, readRecordings, readScripts, writeRecordings, type Recording } from './recordings.ts';
+import { drawSequence, loadScenarios, type Scenario } from './scenario.ts';
+import { Search, type Compared } from './search.ts';
+import { inLanes, scriptOf, signatureOf } from './sequence.ts';
+import { startConclave, startKafka } from './sides.ts';
 
 interface Options {
   readonly count: number;

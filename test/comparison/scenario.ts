@@ -1,8 +1,8 @@
 /** A scenario describes the sequences of one area: which operations exist, and how fast-check draws them. */
 import * as fc from 'fast-check';
-import { must } from '../../src/base/errors/assert.js';
-import type { Clients } from './clients.js';
-import { importAll } from './departure.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { Clients } from './clients.ts';
+import { importAll } from './departure.ts';
 
 export type Settings = Readonly<Record<string, string | number | boolean>>;
 

@@ -1,10 +1,10 @@
 /** Runs sequences on both clusters, and shrinks those that differ. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Departure } from './departure.js';
-import type { Step } from './scenario.js';
-import { runSequence, signatureOf, type Sequence } from './sequence.js';
-import type { Target } from './sides.js';
-import { Transcript, type FoundDifference, type Observation } from './transcript.js';
+import type { Departure } from './departure.ts';
+import type { Step } from './scenario.ts';
+import { runSequence, signatureOf, type Sequence } from './sequence.ts';
+import type { Target } from './sides.ts';
+import { Transcript, type FoundDifference, type Observation } from './transcript.ts';
 
 /**
  * Kafka gets more time to respond when a difference is checked again. Some of its races are even, hence so many runs.

@@ -1,13 +1,13 @@
 /** Runs sequences on a cluster, several at once, and prints a run as a script. */
-import { must } from '../../src/base/errors/assert.js';
-import { ErrorCode } from '../../src/kafka/protocol/error-codes.js';
-import { deleteTopics } from '../../src/kafka/protocol/schemas/administration.js';
-import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
-import { deleteAcls } from '../../src/kafka/protocol/schemas/security.js';
-import { Clients, type ClientsTerms } from './clients.js';
-import type { Json } from './normaliser.js';
-import type { Scenario, Step } from './scenario.js';
-import { Diverged, type FoundDifference, type Transcript } from './transcript.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { ErrorCode } from '../../src/kafka/protocol/error-codes.ts';
+import { deleteTopics } from '../../src/kafka/protocol/schemas/administration.ts';
+import { metadata } from '../../src/kafka/protocol/schemas/cluster.ts';
+import { deleteAcls } from '../../src/kafka/protocol/schemas/security.ts';
+import { Clients, type ClientsTerms } from './clients.ts';
+import type { Json } from './normaliser.ts';
+import type { Scenario, Step } from './scenario.ts';
+import { Diverged, type FoundDifference, type Transcript } from './transcript.ts';
 
 export interface Sequence {
   readonly scenario: Scenario;

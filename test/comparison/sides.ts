@@ -2,21 +2,21 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { javaArguments } from '../../bench/kafka/jars.js';
-import { findFreePorts } from '../../bench/peers/free-ports.js';
-import { ServerProcesses } from '../../bench/peers/server-processes.js';
-import { parseAddress } from '../../src/kafka/broker/endpoints.js';
-import { PASSWORD_MECHANISMS } from '../../src/kafka/broker/security/sasl-users.js';
-import { startCluster } from '../../src/index.js';
-import { releaseOf } from '../../src/kafka/protocol/releases.js';
-import { findCoordinator } from '../../src/kafka/protocol/schemas/groups.js';
-import { initProducerId } from '../../src/kafka/protocol/schemas/records.js';
-import { eventually } from '../support/deadline.js';
-import { BROKER_IDS, Clients } from './clients.js';
-import { kafkaAt } from './kafka-control.js';
-import { PASSWORD, USERS } from './names.js';
-import { Outages, STOPPED_ID } from './outages.js';
-import type { Scenario, Settings } from './scenario.js';
+import { javaArguments } from '../../bench/kafka/jars.ts';
+import { findFreePorts } from '../../bench/peers/free-ports.ts';
+import { ServerProcesses } from '../../bench/peers/server-processes.ts';
+import { parseAddress } from '../../src/kafka/broker/endpoints.ts';
+import { PASSWORD_MECHANISMS } from '../../src/kafka/broker/security/sasl-users.ts';
+import { startCluster } from '../../src/index.ts';
+import { releaseOf } from '../../src/kafka/protocol/releases.ts';
+import { findCoordinator } from '../../src/kafka/protocol/schemas/groups.ts';
+import { initProducerId } from '../../src/kafka/protocol/schemas/records.ts';
+import { eventually } from '../support/deadline.ts';
+import { BROKER_IDS, Clients } from './clients.ts';
+import { kafkaAt } from './kafka-control.ts';
+import { PASSWORD, USERS } from './names.ts';
+import { Outages, STOPPED_ID } from './outages.ts';
+import type { Scenario, Settings } from './scenario.ts';
 
 export interface Target {
   readonly addresses: readonly string[];

@@ -1,6 +1,6 @@
 /** The exchanges of one run. If Kafka's responses are given, it compares each as it is added. */
-import type { Departure, Difference } from './departure.js';
-import type { Json } from './normaliser.js';
+import type { Departure, Difference } from './departure.ts';
+import type { Json } from './normaliser.ts';
 
 /** `label`: an API with its version, such as `Produce 9`, or what a scenario has observed. */
 export type Observation = readonly [label: string, response: Json, messages?: readonly string[]];

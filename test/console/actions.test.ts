@@ -8,15 +8,15 @@ import type { AddressInfo } from 'node:net';
 import type { Page, Route } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import type { Cluster } from '../../src/index.js';
-import type { ServiceOptions } from '../../src/service/parts.js';
-import { startTestCluster, withCluster } from '../support/clusters.js';
-import { eventually } from '../support/deadline.js';
-import bank from '../support/machines/bank-machine.js';
-import { browsing, press, withPage } from '../support/service/browser.js';
-import { withService } from '../support/service/service.js';
-import { restartUnder } from './restarted-process.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { Cluster } from '../../src/index.ts';
+import type { ServiceOptions } from '../../src/service/parts.ts';
+import { startTestCluster, withCluster } from '../support/clusters.ts';
+import { eventually } from '../support/deadline.ts';
+import bank from '../support/machines/bank-machine.ts';
+import { browsing, press, withPage } from '../support/service/browser.ts';
+import { withService } from '../support/service/service.ts';
+import { restartUnder } from './restarted-process.ts';
 
 const test = suite('page: actions and values');
 

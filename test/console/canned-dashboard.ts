@@ -1,7 +1,7 @@
 /** A picture of a cluster of three as the service sends it, with any changes that a test makes. */
-import type { DirectionReport } from '../../src/index.js';
-import type { DashboardLink, DashboardNode, DashboardState } from '../../src/service/live/dashboard-state.js';
-import { createDirection } from '../../src/consensus/transport/direction.js';
+import type { DirectionReport } from '../../src/index.ts';
+import type { DashboardLink, DashboardNode, DashboardState } from '../../src/service/live/dashboard-state.ts';
+import { createDirection } from '../../src/consensus/transport/direction.ts';
 
 export function node(id: number, changes: Partial<DashboardNode> = {}): DashboardNode {
   const indexes = { commitIndex: 100, appliedIndex: 100, lastLogIndex: 100, snapshotIndex: 0 };

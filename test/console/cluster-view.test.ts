@@ -5,14 +5,14 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Locator, Page } from 'playwright-core';
-import { must } from '../../src/base/errors/assert.js';
-import type { Cluster } from '../../src/index.js';
-import { placeNodes, RING } from '../../src/console/state/ring.js';
-import { startService, type Service } from '../../src/service/service.js';
-import { registerBrokers, startTestCluster } from '../support/clusters.js';
-import { assertNoSidewaysScroll, browsing, follow, press, withPage } from '../support/service/browser.js';
-import { eventually } from '../support/deadline.js';
-import { isInFull } from '../support/in-full.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { Cluster } from '../../src/index.ts';
+import { placeNodes, RING } from '../../src/console/state/ring.ts';
+import { startService, type Service } from '../../src/service/service.ts';
+import { registerBrokers, startTestCluster } from '../support/clusters.ts';
+import { assertNoSidewaysScroll, browsing, follow, press, withPage } from '../support/service/browser.ts';
+import { eventually } from '../support/deadline.ts';
+import { isInFull } from '../support/in-full.ts';
 
 const test = suite('page: the cluster');
 

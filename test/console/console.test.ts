@@ -6,12 +6,12 @@ import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import type { Locator, Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { changedSettingsOf, type Cluster } from '../../src/index.js';
-import { startTestCluster } from '../support/clusters.js';
-import { assertNoSidewaysScroll, browsing, follow, press } from '../support/service/browser.js';
-import { eventually } from '../support/deadline.js';
-import { isInFull } from '../support/in-full.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { changedSettingsOf, type Cluster } from '../../src/index.ts';
+import { startTestCluster } from '../support/clusters.ts';
+import { assertNoSidewaysScroll, browsing, follow, press } from '../support/service/browser.ts';
+import { eventually } from '../support/deadline.ts';
+import { isInFull } from '../support/in-full.ts';
 
 const test = suite('page: topics, groups and clients');
 

@@ -4,17 +4,17 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { faultText } from '../../src/cluster/faults/link-fault-text.js';
-import { brokerState } from '../../src/console/state/broker-text.js';
-import { assign, cutsOf, groupLists, isSplit, nextGroup, oneGroup } from '../../src/console/state/groups.js';
-import { shortFaultText } from '../../src/console/state/link-text.js';
-import { logWindow, shareOf } from '../../src/console/state/log-window.js';
-import { leavesNoMajority, nodeToRead, roleText } from '../../src/console/state/node-text.js';
-import { compact, duration, niceCeiling } from '../../src/console/state/numbers.js';
-import { reasonText } from '../../src/console/state/reason-text.js';
-import { directionLine, isInside, placeNodes, RING } from '../../src/console/state/ring.js';
-import { dashboard, link, node } from './canned-dashboard.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { faultText } from '../../src/cluster/faults/link-fault-text.ts';
+import { brokerState } from '../../src/console/state/broker-text.ts';
+import { assign, cutsOf, groupLists, isSplit, nextGroup, oneGroup } from '../../src/console/state/groups.ts';
+import { shortFaultText } from '../../src/console/state/link-text.ts';
+import { logWindow, shareOf } from '../../src/console/state/log-window.ts';
+import { leavesNoMajority, nodeToRead, roleText } from '../../src/console/state/node-text.ts';
+import { compact, duration, niceCeiling } from '../../src/console/state/numbers.ts';
+import { reasonText } from '../../src/console/state/reason-text.ts';
+import { directionLine, isInside, placeNodes, RING } from '../../src/console/state/ring.ts';
+import { dashboard, link, node } from './canned-dashboard.ts';
 
 const test = suite('drawing of the live page');
 

@@ -1,12 +1,12 @@
 /** The events that the console lists tell what has happened, once. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { EventFeed } from '../../src/cluster/events.js';
-import { HealthMonitor } from '../../src/cluster/health-monitor.js';
-import { initialState, withNews, type PageEvent } from '../../src/console/state/page-state.js';
-import type { HealthProblem } from '../../src/index.js';
-import { withCluster } from '../support/clusters.js';
-import { dashboard } from './canned-dashboard.js';
+import { EventFeed } from '../../src/cluster/events.ts';
+import { HealthMonitor } from '../../src/cluster/health-monitor.ts';
+import { initialState, withNews, type PageEvent } from '../../src/console/state/page-state.ts';
+import type { HealthProblem } from '../../src/index.ts';
+import { withCluster } from '../support/clusters.ts';
+import { dashboard } from './canned-dashboard.ts';
 
 const test = suite('page: events');
 

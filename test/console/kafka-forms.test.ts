@@ -5,12 +5,12 @@
 import type { Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../src/index.js';
-import { startTestCluster } from '../support/clusters.js';
-import { eventually } from '../support/deadline.js';
-import { openTransaction } from '../support/kafka/open-transaction.js';
-import { askRegistry } from '../support/registry/registry.js';
-import { browsing, follow, press } from '../support/service/browser.js';
+import type { Cluster } from '../../src/index.ts';
+import { startTestCluster } from '../support/clusters.ts';
+import { eventually } from '../support/deadline.ts';
+import { openTransaction } from '../support/kafka/open-transaction.ts';
+import { askRegistry } from '../support/registry/registry.ts';
+import { browsing, follow, press } from '../support/service/browser.ts';
 
 const test = suite('page: transactions, refusals and drafts');
 

@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { compareLines, folded, type Line } from '../../src/console/state/line-difference.js';
+import { compareLines, folded, type Line } from '../../src/console/state/line-difference.ts';
 
 const test = suite('the difference of two texts');
 

@@ -5,14 +5,14 @@
 import type { Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../src/index.js';
-import bank from '../support/machines/bank-machine.js';
-import { assertNoSidewaysScroll, browsing, follow, press, withPage } from '../support/service/browser.js';
-import { startTestCluster, withCluster } from '../support/clusters.js';
-import { seats, SEATS_MODULE } from '../support/machines/seats-machine.js';
-import { hotel, HOTEL_MODULE } from '../support/machines/hotel-machine.js';
-import { withService } from '../support/service/service.js';
-import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
+import type { Cluster } from '../../src/index.ts';
+import bank from '../support/machines/bank-machine.ts';
+import { assertNoSidewaysScroll, browsing, follow, press, withPage } from '../support/service/browser.ts';
+import { startTestCluster, withCluster } from '../support/clusters.ts';
+import { seats, SEATS_MODULE } from '../support/machines/seats-machine.ts';
+import { hotel, HOTEL_MODULE } from '../support/machines/hotel-machine.ts';
+import { withService } from '../support/service/service.ts';
+import ledger, { ledgerAt } from '../support/machines/ledger-machine.ts';
 
 const test = suite('page: a state machine');
 

@@ -1,9 +1,9 @@
 /** How the live page shows values that others have written, and what its forms send. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { nextBatch, NOTHING_SENT } from '../../src/console/state/load.js';
-import { hexOf, preview, readHeaders, showValue, defaultForm, visible } from '../../src/console/state/message-text.js';
-import { inContextOf, jsonForSchema } from '../../src/console/state/schema-text.js';
+import { nextBatch, NOTHING_SENT } from '../../src/console/state/load.ts';
+import { hexOf, preview, readHeaders, showValue, defaultForm, visible } from '../../src/console/state/message-text.ts';
+import { inContextOf, jsonForSchema } from '../../src/console/state/schema-text.ts';
 
 const test = suite('messages as text');
 

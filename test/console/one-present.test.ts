@@ -5,14 +5,14 @@
 import type { Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { placeLabels } from '../../src/console/state/link-labels.js';
-import { placeNodes, pointOn, type Line, type Point } from '../../src/console/state/ring.js';
-import type { Cluster, ClusterOptions } from '../../src/index.js';
-import { startTestCluster, withCluster } from '../support/clusters.js';
-import { eventually } from '../support/deadline.js';
-import bank from '../support/machines/bank-machine.js';
-import { browsing, follow, press, withPage } from '../support/service/browser.js';
-import { withService } from '../support/service/service.js';
+import { placeLabels } from '../../src/console/state/link-labels.ts';
+import { placeNodes, pointOn, type Line, type Point } from '../../src/console/state/ring.ts';
+import type { Cluster, ClusterOptions } from '../../src/index.ts';
+import { startTestCluster, withCluster } from '../support/clusters.ts';
+import { eventually } from '../support/deadline.ts';
+import bank from '../support/machines/bank-machine.ts';
+import { browsing, follow, press, withPage } from '../support/service/browser.ts';
+import { withService } from '../support/service/service.ts';
 
 const test = suite('page: one present');
 

@@ -1,14 +1,14 @@
 /** How the live page changes its state with each event, without a browser. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import type { ClusterEvent, DirectionReport } from '../../src/index.js';
-import { eventLine, MAX_LINES } from '../../src/console/state/event-line.js';
-import { STEPS } from '../../src/console/state/history.js';
-import { initialState, withNews, type PageState } from '../../src/console/state/page-state.js';
-import { sampleMessages } from '../../src/console/state/traffic.js';
-import type { DashboardState } from '../../src/service/live/dashboard-state.js';
-import { direction, node, dashboard } from './canned-dashboard.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { ClusterEvent, DirectionReport } from '../../src/index.ts';
+import { eventLine, MAX_LINES } from '../../src/console/state/event-line.ts';
+import { STEPS } from '../../src/console/state/history.ts';
+import { initialState, withNews, type PageState } from '../../src/console/state/page-state.ts';
+import { sampleMessages } from '../../src/console/state/traffic.ts';
+import type { DashboardState } from '../../src/service/live/dashboard-state.ts';
+import { direction, node, dashboard } from './canned-dashboard.ts';
 
 const test = suite('state of the live page');
 

@@ -4,9 +4,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { startTestCluster } from '../support/clusters.js';
-import { browsing } from '../support/service/browser.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { startTestCluster } from '../support/clusters.ts';
+import { browsing } from '../support/service/browser.ts';
 
 const test = suite('page: regions');
 

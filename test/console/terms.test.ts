@@ -2,12 +2,12 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { messageQuery } from '../../src/console/state/message-query.js';
-import { visibleName } from '../../src/console/state/message-text.js';
-import { moment, timeInFull } from '../../src/console/state/numbers.js';
-import { FIRST_RESET, resetOf } from '../../src/console/state/offset-reset.js';
-import { hashOf, readRoute, type Route } from '../../src/console/state/route.js';
-import { inWords } from '../../src/console/state/setting-text.js';
+import { messageQuery } from '../../src/console/state/message-query.ts';
+import { visibleName } from '../../src/console/state/message-text.ts';
+import { moment, timeInFull } from '../../src/console/state/numbers.ts';
+import { FIRST_RESET, resetOf } from '../../src/console/state/offset-reset.ts';
+import { hashOf, readRoute, type Route } from '../../src/console/state/route.ts';
+import { inWords } from '../../src/console/state/setting-text.ts';
 
 const test = suite('page: terms and words');
 

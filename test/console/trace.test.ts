@@ -6,11 +6,11 @@ import { pathToFileURL } from 'node:url';
 import type { Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { traceFile } from '../../src/cli/run/trace-file.js';
-import { moved, ticksOf, zoomed } from '../../src/console/state/time-window.js';
-import { fetch, QUIET, recordingOf, write } from '../drill/records.js';
-import { traceOf } from '../drill/traces.js';
-import { findChromium, openBrowser, press, withPage } from '../support/service/browser.js';
+import { traceFile } from '../../src/cli/run/trace-file.ts';
+import { moved, ticksOf, zoomed } from '../../src/console/state/time-window.ts';
+import { fetch, QUIET, recordingOf, write } from '../drill/records.ts';
+import { traceOf } from '../drill/traces.ts';
+import { findChromium, openBrowser, press, withPage } from '../support/service/browser.ts';
 
 const test = suite('page: trace');
 

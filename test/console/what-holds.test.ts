@@ -5,10 +5,10 @@
 import type { Locator, Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../src/index.js';
-import { startTestCluster } from '../support/clusters.js';
-import { browsing, press } from '../support/service/browser.js';
-import { isInFull } from '../support/in-full.js';
+import type { Cluster } from '../../src/index.ts';
+import { startTestCluster } from '../support/clusters.ts';
+import { browsing, press } from '../support/service/browser.ts';
+import { isInFull } from '../support/in-full.ts';
 
 const test = suite('page: what is shown holds');
 

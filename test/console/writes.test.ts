@@ -7,12 +7,12 @@ import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import type { Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import type { Cluster } from '../../src/index.js';
-import { startTestCluster } from '../support/clusters.js';
-import { installWithNpm } from '../support/project/downloads.js';
-import { browsing, follow, press } from '../support/service/browser.js';
-import { restartUnder } from './restarted-process.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { Cluster } from '../../src/index.ts';
+import { startTestCluster } from '../support/clusters.ts';
+import { installWithNpm } from '../support/project/downloads.ts';
+import { browsing, follow, press } from '../support/service/browser.ts';
+import { restartUnder } from './restarted-process.ts';
 
 const test = suite('page: writes, counts and filters');
 

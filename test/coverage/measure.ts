@@ -7,9 +7,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { must } from '../../src/base/errors/assert.js';
-import { IN_FULL } from '../support/in-full.js';
-import { repositoryRoot } from '../support/project/repository.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { IN_FULL } from '../support/in-full.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 const root = fileURLToPath(repositoryRoot);
 const runner = join(root, 'dist/test/run.js');

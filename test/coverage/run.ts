@@ -4,9 +4,9 @@
  * elsewhere.
  */
 import { parseArgs } from 'node:util';
-import { coloursFor } from '../../src/cli/output/screen.js';
-import { table } from '../../src/cli/output/tables.js';
-import { measureCoverage } from './measure.js';
+import { coloursFor } from '../../src/cli/output/screen.ts';
+import { table } from '../../src/cli/output/tables.ts';
+import { measureCoverage } from './measure.ts';
 
 const { values } = parseArgs({ options: { core: { type: 'boolean', default: false } } });
 const report = measureCoverage(values);

@@ -6,14 +6,14 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import * as v from 'valibot';
 import { z } from 'zod';
-import { describeArguments } from '../../src/service/results/declared-arguments.js';
-import { findBrokenJson, labelOf, readArguments } from '../../src/base/text/call-arguments.js';
-import { findRefusal } from '../../src/definitions/calls/arguments.js';
-import type { StandardSchema } from '../../src/definitions/definition.js';
-import { defineStateMachine } from '../../src/definitions/state-machine.js';
-import { withCluster } from '../support/clusters.js';
-import { everyValue } from '../support/machines/every-value.js';
-import { hotel, hotel2, HOTEL_MODULE } from '../support/machines/hotel-machine.js';
+import { describeArguments } from '../../src/service/results/declared-arguments.ts';
+import { findBrokenJson, labelOf, readArguments } from '../../src/base/text/call-arguments.ts';
+import { findRefusal } from '../../src/definitions/calls/arguments.ts';
+import type { StandardSchema } from '../../src/definitions/definition.ts';
+import { defineStateMachine } from '../../src/definitions/state-machine.ts';
+import { withCluster } from '../support/clusters.ts';
+import { everyValue } from '../support/machines/every-value.ts';
+import { hotel, hotel2, HOTEL_MODULE } from '../support/machines/hotel-machine.ts';
 
 const test = suite('declared arguments');
 

@@ -1,6 +1,6 @@
 /** A definition whose command throws with immer 11.2.15, which came with Conclave 1.2.0. */
 import { produce } from 'immer';
-import { defineStateMachine } from '../../src/definitions/state-machine.js';
+import { defineStateMachine } from '../../src/definitions/state-machine.ts';
 
 export default defineStateMachine({
   name: 'board',

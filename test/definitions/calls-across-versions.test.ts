@@ -3,14 +3,14 @@ import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { z } from 'zod';
-import { serviceLimits } from '../../src/service/limits.js';
-import { MachineCalls } from '../../src/service/routes/machine-calls.js';
-import { MachineClients } from '../../src/definitions/client/machine-clients.js';
-import type { StateMachine } from '../../src/consensus/state-machine/state-machine.js';
-import { DEFINED, type DefinedMachine } from '../../src/consensus/state-machine/state-machine.js';
-import { UnknownOutcomes } from '../../src/consensus/client/unknown-outcomes.js';
-import { must } from '../../src/base/errors/assert.js';
-import { defineStateMachine } from '../../src/definitions/state-machine.js';
+import { serviceLimits } from '../../src/service/limits.ts';
+import { MachineCalls } from '../../src/service/routes/machine-calls.ts';
+import { MachineClients } from '../../src/definitions/client/machine-clients.ts';
+import type { StateMachine } from '../../src/consensus/state-machine/state-machine.ts';
+import { DEFINED, type DefinedMachine } from '../../src/consensus/state-machine/state-machine.ts';
+import { UnknownOutcomes } from '../../src/consensus/client/unknown-outcomes.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import { defineStateMachine } from '../../src/definitions/state-machine.ts';
 
 const test = suite('calls across versions');
 

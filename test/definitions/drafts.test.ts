@@ -8,12 +8,12 @@ import { serialize } from 'node:v8';
 import { current, isDraft, produce } from 'immer';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DEFINED, type DefinedMachine } from '../../src/consensus/state-machine/state-machine.js';
-import type { Replica } from '../../src/definitions/definition.js';
-import { decodeValue, encodeCall, type Failure } from '../../src/definitions/format.js';
-import { copy, defineStateMachine, type StateMachineClient } from '../../src/definitions/state-machine.js';
-import { assertGrowth } from '../support/runtime/work.js';
-import { command, query, restoredFrom } from './replicas.js';
+import { DEFINED, type DefinedMachine } from '../../src/consensus/state-machine/state-machine.ts';
+import type { Replica } from '../../src/definitions/definition.ts';
+import { decodeValue, encodeCall, type Failure } from '../../src/definitions/format.ts';
+import { copy, defineStateMachine, type StateMachineClient } from '../../src/definitions/state-machine.ts';
+import { assertGrowth } from '../support/runtime/work.ts';
+import { command, query, restoredFrom } from './replicas.ts';
 
 const test = suite('the drafts of a definition');
 

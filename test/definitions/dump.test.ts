@@ -1,8 +1,8 @@
 /** The dump of a definition, whose state may hold more than JSON can. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import bank from '../support/machines/bank-machine.js';
-import { withCluster } from '../support/clusters.js';
+import bank from '../support/machines/bank-machine.ts';
+import { withCluster } from '../support/clusters.ts';
 
 const test = suite('the dump of a definition');
 const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);

@@ -7,10 +7,10 @@ import * as assert from 'uvu/assert';
 import * as v from 'valibot';
 import { z } from 'zod';
 import { z as z3 } from 'zod/v3';
-import { simulate } from '../../src/simulation/testing.js';
-import { CallCoverage } from '../../src/simulation/workloads/generated/call-coverage.js';
-import { defineStateMachine } from '../../src/definitions/state-machine.js';
-import { warningsOf } from '../support/warnings.js';
+import { simulate } from '../../src/simulation/testing.ts';
+import { CallCoverage } from '../../src/simulation/workloads/generated/call-coverage.ts';
+import { defineStateMachine } from '../../src/definitions/state-machine.ts';
+import { warningsOf } from '../support/warnings.ts';
 
 const test = suite('generated calls');
 

@@ -5,12 +5,12 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import * as v from 'valibot';
 import { z } from 'zod';
-import { createRandom } from '../../src/base/random/random.js';
-import { ArgumentValues } from '../../src/simulation/workloads/generated/argument-values.js';
-import { ValuePool } from '../../src/simulation/workloads/generated/value-pool.js';
-import { drawsOf } from '../../src/simulation/workloads/user-options.js';
-import { findProblem } from '../../src/definitions/calls/arguments.js';
-import type { StandardSchema } from '../../src/definitions/state-machine.js';
+import { createRandom } from '../../src/base/random/random.ts';
+import { ArgumentValues } from '../../src/simulation/workloads/generated/argument-values.ts';
+import { ValuePool } from '../../src/simulation/workloads/generated/value-pool.ts';
+import { drawsOf } from '../../src/simulation/workloads/user-options.ts';
+import { findProblem } from '../../src/definitions/calls/arguments.ts';
+import type { StandardSchema } from '../../src/definitions/state-machine.ts';
 
 const test = suite('generated values');
 const NOW = Date.UTC(2031, 5, 1);

@@ -2,8 +2,8 @@
 import { runInThisContext } from 'node:vm';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { defineStateMachine } from '../../src/definitions/state-machine.js';
-import { command, query } from './replicas.js';
+import { defineStateMachine } from '../../src/definitions/state-machine.ts';
+import { command, query } from './replicas.ts';
 
 const test = suite('writes to inherited functions');
 

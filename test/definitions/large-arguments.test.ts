@@ -1,7 +1,7 @@
 /** The size of a call's arguments is checked while they are copied. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { encodeCall } from '../../src/definitions/format.js';
+import { encodeCall } from '../../src/definitions/format.ts';
 
 const test = suite('large arguments');
 

@@ -1,8 +1,8 @@
 /** The path at which two snapshots differ is the same for values of one line and of many. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Moment } from '../../src/definitions/snapshots/history.js';
-import { compareSnapshots, encodeSnapshot } from '../../src/definitions/snapshots/snapshot.js';
+import { Moment } from '../../src/definitions/snapshots/history.ts';
+import { compareSnapshots, encodeSnapshot } from '../../src/definitions/snapshots/snapshot.ts';
 
 const test = suite('differences of snapshots');
 

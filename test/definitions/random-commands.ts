@@ -5,7 +5,7 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { isMap, isSet } from 'node:util/types';
 import { current, enableMapSet, Immer, isDraft } from 'immer';
-import { createRandom, drawInteger } from '../../src/base/random/random.js';
+import { createRandom, drawInteger } from '../../src/base/random/random.ts';
 
 type Pick = <Value>(...values: Value[]) => Value;
 type Step = () => unknown;

@@ -1,7 +1,7 @@
 /** A query that reads its state in random ways, tries some writes, and returns what it has seen. */
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { current, enableMapSet, isDraft, produce } from 'immer';
-import { createRandom, drawInteger } from '../../src/base/random/random.js';
+import { createRandom, drawInteger } from '../../src/base/random/random.ts';
 
 type Pick = <Value>(...values: Value[]) => Value;
 type Fields = Record<string, unknown>;

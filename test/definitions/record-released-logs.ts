@@ -5,9 +5,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { FormatVersion } from '../../src/definitions/format.js';
-import type * as Release from '../../src/definitions/state-machine.js';
-import { digestOfLog, RECORDED } from './released-logs.js';
+import type { FormatVersion } from '../../src/definitions/format.ts';
+import type * as Release from '../../src/definitions/state-machine.ts';
+import { digestOfLog, RECORDED } from './released-logs.ts';
 
 const [format = '1', checkout = '.', logs = '40'] = process.argv.slice(2);
 const release = (await import(

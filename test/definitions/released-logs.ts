@@ -2,11 +2,11 @@
  * Generates logs of each format, and applies them. Besides the model test's steps, their commands store wrong values
  * and cycles, so that the messages of refusals count too.
  */
-import type { defineStateMachine } from '../../src/definitions/state-machine.js';
-import { digestOf } from '../../src/consensus/state-machine/digest.js';
-import { decodeSnapshot } from '../../src/definitions/snapshots/snapshot.js';
-import { encodeCall, encodeValue, type FormatVersion } from '../../src/definitions/format.js';
-import { change, initial, type MoreSteps } from './random-commands.js';
+import type { defineStateMachine } from '../../src/definitions/state-machine.ts';
+import { digestOf } from '../../src/consensus/state-machine/digest.ts';
+import { decodeSnapshot } from '../../src/definitions/snapshots/snapshot.ts';
+import { encodeCall, encodeValue, type FormatVersion } from '../../src/definitions/format.ts';
+import { change, initial, type MoreSteps } from './random-commands.ts';
 
 /** For each format, the digest of each log as the first build with that format applies it. */
 export const RECORDED = new URL('../../../test/definitions/released-logs.json', import.meta.url);

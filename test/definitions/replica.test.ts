@@ -7,12 +7,12 @@ import { inspect } from 'node:util';
 import { current, isDraft } from 'immer';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { encodeCall } from '../../src/definitions/format.js';
-import { defineStateMachine } from '../../src/definitions/state-machine.js';
-import bank from '../support/machines/bank-machine.js';
-import { assertGrowth } from '../support/runtime/work.js';
-import { everyValue } from '../support/machines/every-value.js';
-import { command, query, restoredFrom } from './replicas.js';
+import { encodeCall } from '../../src/definitions/format.ts';
+import { defineStateMachine } from '../../src/definitions/state-machine.ts';
+import bank from '../support/machines/bank-machine.ts';
+import { assertGrowth } from '../support/runtime/work.ts';
+import { everyValue } from '../support/machines/every-value.ts';
+import { command, query, restoredFrom } from './replicas.ts';
 
 const test = suite('the replica of a definition');
 

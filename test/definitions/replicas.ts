@@ -1,6 +1,6 @@
 /** Calls a definition's replica in this thread, as a client would. */
-import type { Replica } from '../../src/definitions/definition.js';
-import { decodeValue, encodeCall, type Outcome } from '../../src/definitions/format.js';
+import type { Replica } from '../../src/definitions/definition.ts';
+import { decodeValue, encodeCall, type Outcome } from '../../src/definitions/format.ts';
 
 /** Returns the result, or `threw: ` and the message. */
 export function command(replica: Replica<object>, name: string, ...args: unknown[]): unknown {

@@ -2,8 +2,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { z } from 'zod';
-import { findResultProblem } from '../../src/definitions/calls/results.js';
-import { defineStateMachine } from '../../src/definitions/state-machine.js';
+import { findResultProblem } from '../../src/definitions/calls/results.ts';
+import { defineStateMachine } from '../../src/definitions/state-machine.ts';
 
 const test = suite('declared results');
 

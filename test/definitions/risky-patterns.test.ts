@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { z } from 'zod';
-import { backtrackingOf } from '../../src/simulation/workloads/generated/patterns.js';
+import { backtrackingOf } from '../../src/simulation/workloads/generated/patterns.ts';
 
 const test = suite('risky patterns');
 

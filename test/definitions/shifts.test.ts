@@ -1,8 +1,8 @@
 /** Where an element of an array was before a command's splices. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createRandom, drawInteger } from '../../src/base/random/random.js';
-import { addShift, formerIndexOf, type Shift } from '../../src/definitions/drafts/shifts.js';
+import { createRandom, drawInteger } from '../../src/base/random/random.ts';
+import { addShift, formerIndexOf, type Shift } from '../../src/definitions/drafts/shifts.ts';
 
 const test = suite('shifts');
 

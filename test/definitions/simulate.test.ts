@@ -6,11 +6,11 @@ import { isProxy } from 'node:util/types';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { z } from 'zod';
-import { simulate, type SimulateDefinitionOptions } from '../../src/simulation/testing.js';
-import { defineStateMachine } from '../../src/definitions/state-machine.js';
-import bank from '../support/machines/bank-machine.js';
-import { warningsOf } from '../support/warnings.js';
-import { must } from '../../src/base/errors/assert.js';
+import { simulate, type SimulateDefinitionOptions } from '../../src/simulation/testing.ts';
+import { defineStateMachine } from '../../src/definitions/state-machine.ts';
+import bank from '../support/machines/bank-machine.ts';
+import { warningsOf } from '../support/warnings.ts';
+import { must } from '../../src/base/errors/assert.ts';
 
 const test = suite('a definition in the simulator');
 const short = { seeds: 1, nodes: 3, only: '0-200' };

@@ -4,10 +4,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { encodeCall } from '../../src/definitions/format.js';
-import { decodeSnapshot } from '../../src/definitions/snapshots/snapshot.js';
-import { defineStateMachine } from '../../src/definitions/state-machine.js';
-import { command, query, restoredFrom } from './replicas.js';
+import { encodeCall } from '../../src/definitions/format.ts';
+import { decodeSnapshot } from '../../src/definitions/snapshots/snapshot.ts';
+import { defineStateMachine } from '../../src/definitions/state-machine.ts';
+import { command, query, restoredFrom } from './replicas.ts';
 
 const test = suite('the size limits of a definition');
 

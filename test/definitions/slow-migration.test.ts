@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster } from '../../src/index.js';
-import { withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { moduleOf, v1, v2 } from '../support/machines/till.js';
+import { startCluster } from '../../src/index.ts';
+import { withCluster } from '../support/clusters.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { moduleOf, v1, v2 } from '../support/machines/till.ts';
 
 const test = suite('a slow migration');
 const SLOW = `

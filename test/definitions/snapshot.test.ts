@@ -5,11 +5,11 @@
 import { deepStrictEqual } from 'node:assert';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { hostUserMachine } from '../../src/consensus/state-machine/user-machine.js';
-import { defineStateMachine } from '../../src/definitions/state-machine.js';
-import { everyValue } from '../support/machines/every-value.js';
-import { assertGrowth } from '../support/runtime/work.js';
-import { command, restoredFrom } from './replicas.js';
+import { hostUserMachine } from '../../src/consensus/state-machine/user-machine.ts';
+import { defineStateMachine } from '../../src/definitions/state-machine.ts';
+import { everyValue } from '../support/machines/every-value.ts';
+import { assertGrowth } from '../support/runtime/work.ts';
+import { command, restoredFrom } from './replicas.ts';
 
 const test = suite('the snapshot of a definition');
 

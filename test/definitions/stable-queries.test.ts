@@ -2,9 +2,9 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { z } from 'zod';
-import { simulate } from '../../src/simulation/testing.js';
-import { defineStateMachine } from '../../src/definitions/state-machine.js';
-import { warningsOf } from '../support/warnings.js';
+import { simulate } from '../../src/simulation/testing.ts';
+import { defineStateMachine } from '../../src/definitions/state-machine.ts';
+import { warningsOf } from '../support/warnings.ts';
 
 const test = suite('stable queries');
 

@@ -1,10 +1,10 @@
 /** The pages of a state, and the text of a call. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { callText } from '../../src/definitions/calls/call-text.js';
-import { encodeCall, encodeFirstEntry } from '../../src/definitions/format.js';
-import { readStatePage, type StatePage, type StatePageRequest, type Step } from '../../src/definitions/state-pages.js';
-import { v2 } from '../support/machines/till.js';
+import { callText } from '../../src/definitions/calls/call-text.ts';
+import { encodeCall, encodeFirstEntry } from '../../src/definitions/format.ts';
+import { readStatePage, type StatePage, type StatePageRequest, type Step } from '../../src/definitions/state-pages.ts';
+import { v2 } from '../support/machines/till.ts';
 
 const test = suite('typed: readable state and calls');
 

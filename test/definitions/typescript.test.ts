@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster } from '../../src/index.js';
-import { defineStateMachine } from '../../src/definitions/state-machine.js';
-import { withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { repositoryRoot } from '../support/project/repository.js';
+import { startCluster } from '../../src/index.ts';
+import { defineStateMachine } from '../../src/definitions/state-machine.ts';
+import { withCluster } from '../support/clusters.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 const test = suite('a definition in TypeScript');
 

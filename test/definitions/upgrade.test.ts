@@ -2,11 +2,11 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { equalState, startTestCluster, withCluster } from '../support/clusters.js';
-import { removeSnapshots, withDataDir } from '../support/storage/data-dirs.js';
-import impure from '../support/machines/impure-machine.js';
-import { moduleOf, v1, v2, v3 } from '../support/machines/till.js';
-import { warningsOf } from '../support/warnings.js';
+import { equalState, startTestCluster, withCluster } from '../support/clusters.ts';
+import { removeSnapshots, withDataDir } from '../support/storage/data-dirs.ts';
+import impure from '../support/machines/impure-machine.ts';
+import { moduleOf, v1, v2, v3 } from '../support/machines/till.ts';
+import { warningsOf } from '../support/warnings.ts';
 
 const test = suite('upgrades of a definition in a cluster');
 

@@ -1,16 +1,16 @@
 /** The versions of a definition, on replicas in this thread and in the simulator. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DEFINED, type DefinedMachine } from '../../src/consensus/state-machine/state-machine.js';
-import { simulate as simulateSeed } from '../../src/simulation/simulation.js';
-import { simulate } from '../../src/simulation/testing.js';
-import type { Replica } from '../../src/definitions/definition.js';
-import { BuiltInCommand, encodeCall } from '../../src/definitions/format.js';
-import { decodeSnapshot } from '../../src/definitions/snapshots/snapshot.js';
-import { defineStateMachine } from '../../src/definitions/state-machine.js';
-import { createUpgradeWorkload } from '../simulation/detectors/upgrades.js';
-import { v1, v2, v2Alone, v3 } from '../support/machines/till.js';
-import { command, query, restoredFrom } from './replicas.js';
+import { DEFINED, type DefinedMachine } from '../../src/consensus/state-machine/state-machine.ts';
+import { simulate as simulateSeed } from '../../src/simulation/simulation.ts';
+import { simulate } from '../../src/simulation/testing.ts';
+import type { Replica } from '../../src/definitions/definition.ts';
+import { BuiltInCommand, encodeCall } from '../../src/definitions/format.ts';
+import { decodeSnapshot } from '../../src/definitions/snapshots/snapshot.ts';
+import { defineStateMachine } from '../../src/definitions/state-machine.ts';
+import { createUpgradeWorkload } from '../simulation/detectors/upgrades.ts';
+import { v1, v2, v2Alone, v3 } from '../support/machines/till.ts';
+import { command, query, restoredFrom } from './replicas.ts';
 
 const test = suite('the versions of a definition');
 const AT = { index: 9, term: 1 };

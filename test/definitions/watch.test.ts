@@ -2,9 +2,9 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { WatchedQueries, type WatchResponse } from '../../src/consensus/state-machine/watched-queries.js';
-import { withCluster } from '../support/clusters.js';
-import jobs from '../support/machines/jobs-machine.js';
+import { WatchedQueries, type WatchResponse } from '../../src/consensus/state-machine/watched-queries.ts';
+import { withCluster } from '../support/clusters.ts';
+import jobs from '../support/machines/jobs-machine.ts';
 
 const test = suite('watching a query');
 const stateMachine = new URL('../support/machines/jobs-machine.js', import.meta.url);

@@ -1,14 +1,14 @@
 /** The hash of a command's writes: it shows each change, and nothing else. Stored hashes depend on the values here. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { DEFINED, type DefinedMachine } from '../../src/consensus/state-machine/state-machine.js';
-import type { Replica } from '../../src/definitions/definition.js';
-import { encodeCall } from '../../src/definitions/format.js';
-import { defineStateMachine } from '../../src/definitions/state-machine.js';
-import { runsOf } from '../support/in-full.js';
-import { change, initial, show } from './random-commands.js';
-import { command, restoredFrom } from './replicas.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { DEFINED, type DefinedMachine } from '../../src/consensus/state-machine/state-machine.ts';
+import type { Replica } from '../../src/definitions/definition.ts';
+import { encodeCall } from '../../src/definitions/format.ts';
+import { defineStateMachine } from '../../src/definitions/state-machine.ts';
+import { runsOf } from '../support/in-full.ts';
+import { change, initial, show } from './random-commands.ts';
+import { command, restoredFrom } from './replicas.ts';
 
 const test = suite("the hash of a command's writes");
 

@@ -1,19 +1,19 @@
 /** What a drill makes of the tests that launchers mark: their places, their names, and those that did not begin. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { junitXml } from '../../src/drill/output/junit.js';
-import { KnownFailures } from '../../src/drill/verdicts/known.js';
-import { notTried } from '../../src/drill/plan/not-tried.js';
-import { readOptions } from '../../src/drill/options.js';
-import { testOfStep, type QuietRuns } from '../../src/drill/plan/plan.js';
-import { failureLines } from '../../src/drill/output/report-text.js';
-import { TestMarks } from '../../src/drill/runs/test-marks.js';
-import { testNameAt } from '../../src/drill/places/test-spans.js';
-import type { Recording } from '../../src/drill/recording.js';
-import { check } from '../../src/drill/verdicts/verdict.js';
-import type { ClientRequest, DrillResult } from '../../src/index.js';
-import { idsOf, plan, recordingOf, write } from './records.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { junitXml } from '../../src/drill/output/junit.ts';
+import { KnownFailures } from '../../src/drill/verdicts/known.ts';
+import { notTried } from '../../src/drill/plan/not-tried.ts';
+import { readOptions } from '../../src/drill/options.ts';
+import { testOfStep, type QuietRuns } from '../../src/drill/plan/plan.ts';
+import { failureLines } from '../../src/drill/output/report-text.ts';
+import { TestMarks } from '../../src/drill/runs/test-marks.ts';
+import { testNameAt } from '../../src/drill/places/test-spans.ts';
+import type { Recording } from '../../src/drill/recording.ts';
+import { check } from '../../src/drill/verdicts/verdict.ts';
+import type { ClientRequest, DrillResult } from '../../src/index.ts';
+import { idsOf, plan, recordingOf, write } from './records.ts';
 
 const test = suite('the tests of a drill');
 const EACH = { only: ['ack-lost'], isEachTest: true };

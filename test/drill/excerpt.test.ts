@@ -1,7 +1,7 @@
 /** The part of a test's output that a drill's report shows. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { excerptOf } from '../../src/drill/output/excerpt.js';
+import { excerptOf } from '../../src/drill/output/excerpt.ts';
 
 const diff = Array.from({ length: 40 }, (_, number) => `line ${number}`);
 const linesOf = (output: readonly string[]): string[] => excerptOf(output.join('\n'), 'end').split('\n');

@@ -1,16 +1,16 @@
 /** What fails a drill, and how its places are divided and reported. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createHider, hiddenIn, secretsOf } from '../../src/cli/run/secrets.js';
-import { writeJaas } from '../../src/kafka/client/jaas-config.js';
-import { fails, gated } from '../../src/drill/verdicts/gate.js';
-import { checkKnown, KnownFailures } from '../../src/drill/verdicts/known.js';
-import { failureLines, reportText, resultLine } from '../../src/drill/output/report-text.js';
-import { junitXml } from '../../src/drill/output/junit.js';
-import { inRounds, neededFor, shardOf } from '../../src/drill/plan/schedule.js';
-import { resultOfGap } from '../../src/drill/verdicts/verdict.js';
-import type { ClientRequest, DrillResult } from '../../src/index.js';
-import { commit, fetch, idsOf, plan, QUIET, request, recordingOf, write } from './records.js';
+import { createHider, hiddenIn, secretsOf } from '../../src/cli/run/secrets.ts';
+import { writeJaas } from '../../src/kafka/client/jaas-config.ts';
+import { fails, gated } from '../../src/drill/verdicts/gate.ts';
+import { checkKnown, KnownFailures } from '../../src/drill/verdicts/known.ts';
+import { failureLines, reportText, resultLine } from '../../src/drill/output/report-text.ts';
+import { junitXml } from '../../src/drill/output/junit.ts';
+import { inRounds, neededFor, shardOf } from '../../src/drill/plan/schedule.ts';
+import { resultOfGap } from '../../src/drill/verdicts/verdict.ts';
+import type { ClientRequest, DrillResult } from '../../src/index.ts';
+import { commit, fetch, idsOf, plan, QUIET, request, recordingOf, write } from './records.ts';
 
 const test = suite('the gate of a drill');
 

@@ -6,12 +6,12 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import type { Recording } from '../../src/drill/recording.js';
-import { check } from '../../src/drill/verdicts/verdict.js';
-import type { ClientRequest, DrillResult } from '../../src/index.js';
-import { isInFull } from '../support/in-full.js';
-import { commit, fetch, plan, request, recordingOf, write } from './records.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { Recording } from '../../src/drill/recording.ts';
+import { check } from '../../src/drill/verdicts/verdict.ts';
+import type { ClientRequest, DrillResult } from '../../src/index.ts';
+import { isInFull } from '../support/in-full.ts';
+import { commit, fetch, plan, request, recordingOf, write } from './records.ts';
 
 const LOSS = /never stored|lost|went past/;
 const OUTAGE_MS = 4_000;

@@ -13,10 +13,10 @@ import {
   type DrilledTest,
   type DrillOptions,
   type DrillReport,
-} from '../../src/index.js';
-import * as kafka from '../support/kafka/kafka-client.js';
-import { register } from '../support/registry/registry.js';
-import { isInFull } from '../support/in-full.js';
+} from '../../src/index.ts';
+import * as kafka from '../support/kafka/kafka-client.ts';
+import { register } from '../support/registry/registry.ts';
+import { isInFull } from '../support/in-full.ts';
 
 const test = suite('drill()');
 /** No run may time out because the machine is slow. */

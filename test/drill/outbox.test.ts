@@ -8,11 +8,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { DrillReport } from '../../src/index.js';
-import { mainFile, runCommand } from '../support/cli/command.js';
-import { fakeService } from '../support/cli/fake-service.js';
-import { isInFull } from '../support/in-full.js';
-import { findFreePorts } from '../../bench/peers/free-ports.js';
+import type { DrillReport } from '../../src/index.ts';
+import { mainFile, runCommand } from '../support/cli/command.ts';
+import { fakeService } from '../support/cli/fake-service.ts';
+import { isInFull } from '../support/in-full.ts';
+import { findFreePorts } from '../../bench/peers/free-ports.ts';
 
 const test = suite('a service that only writes');
 

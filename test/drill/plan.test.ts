@@ -1,10 +1,10 @@
 /** Where a drill places its faults, and how it names the places. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { unusedKeys } from '../../src/drill/faults/unused-keys.js';
-import { recordNaming } from '../../src/drill/places/names.js';
-import type { Recording } from '../../src/drill/recording.js';
-import { idsOf, plan, QUIET, request, recordingOf, write } from './records.js';
+import { unusedKeys } from '../../src/drill/faults/unused-keys.ts';
+import { recordNaming } from '../../src/drill/places/names.ts';
+import type { Recording } from '../../src/drill/recording.ts';
+import { idsOf, plan, QUIET, request, recordingOf, write } from './records.ts';
 
 const test = suite('the plan of a drill');
 const twice = (run: Recording): [Recording, Recording] => [run, run];

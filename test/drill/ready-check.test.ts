@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseReady, readyCheckOf } from '../../src/cli/run/ready-check.js';
+import { parseReady, readyCheckOf } from '../../src/cli/run/ready-check.ts';
 
 const test = suite('the readiness check of a service');
 

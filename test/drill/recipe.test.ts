@@ -9,9 +9,9 @@ import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { mainFile } from '../support/cli/command.js';
-import { installWithPip } from '../support/project/downloads.js';
-import { repositoryRoot } from '../support/project/repository.js';
+import { mainFile } from '../support/cli/command.ts';
+import { installWithPip } from '../support/project/downloads.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 const test = suite('the recipe for a drill in CI');
 const root = fileURLToPath(repositoryRoot);

@@ -1,10 +1,10 @@
 /** Records of requests that are made up, for the pure parts of the drill. */
-import { FAULTS } from '../../src/drill/faults/list.js';
-import { idOf, readChoice } from '../../src/drill/places/places.js';
-import { planDrill, type Plan, type QuietRuns } from '../../src/drill/plan/plan.js';
-import type { Owns } from '../../src/drill/service/service.js';
-import type { Recording } from '../../src/drill/recording.js';
-import { defaultTopicConfig, type ClientRequest } from '../../src/index.js';
+import { FAULTS } from '../../src/drill/faults/list.ts';
+import { idOf, readChoice } from '../../src/drill/places/places.ts';
+import { planDrill, type Plan, type QuietRuns } from '../../src/drill/plan/plan.ts';
+import type { Owns } from '../../src/drill/service/service.ts';
+import type { Recording } from '../../src/drill/recording.ts';
+import { defaultTopicConfig, type ClientRequest } from '../../src/index.ts';
 
 type Batch = ClientRequest['batches'][number];
 

@@ -10,10 +10,10 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { DrillReport } from '../../src/index.js';
-import { mainFile, runCommand, startCommand } from '../support/cli/command.js';
-import { eventually } from '../support/deadline.js';
-import { isInFull } from '../support/in-full.js';
+import type { DrillReport } from '../../src/index.ts';
+import { mainFile, runCommand, startCommand } from '../support/cli/command.ts';
+import { eventually } from '../support/deadline.ts';
+import { isInFull } from '../support/in-full.ts';
 
 const test = suite('a service that Conclave starts');
 

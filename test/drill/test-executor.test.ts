@@ -1,9 +1,9 @@
 /** The state of the cluster at the start of each run of a drill. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { WakingClock } from '../../src/drill/runs/clock.js';
-import { TestExecutor, type TestEnvironment, type Run } from '../../src/drill/runs/test-executor.js';
-import { withCluster } from '../support/clusters.js';
+import { WakingClock } from '../../src/drill/runs/clock.ts';
+import { TestExecutor, type TestEnvironment, type Run } from '../../src/drill/runs/test-executor.ts';
+import { withCluster } from '../support/clusters.ts';
 
 const test = suite('rehearsals');
 

@@ -8,10 +8,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { DrillReport } from '../../src/index.js';
-import { runCommand } from '../support/cli/command.js';
-import { isInFull } from '../support/in-full.js';
-import { traceIn } from './traces.js';
+import type { DrillReport } from '../../src/index.ts';
+import { runCommand } from '../support/cli/command.ts';
+import { isInFull } from '../support/in-full.ts';
+import { traceIn } from './traces.ts';
 
 const test = suite('traces of run and drill');
 

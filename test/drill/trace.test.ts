@@ -1,11 +1,11 @@
 /** From the records of two runs to a trace: its lanes, its first difference, and what it must not have. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SERVICE_LISTENER } from '../../src/drill/service/service.js';
-import type { Recording } from '../../src/drill/recording.js';
-import type { ClientRequest } from '../../src/index.js';
-import { commit, fetch, QUIET, request, recordingOf, write } from './records.js';
-import { traceOf } from './traces.js';
+import { SERVICE_LISTENER } from '../../src/drill/service/service.ts';
+import type { Recording } from '../../src/drill/recording.ts';
+import type { ClientRequest } from '../../src/index.ts';
+import { commit, fetch, QUIET, request, recordingOf, write } from './records.ts';
+import { traceOf } from './traces.ts';
 
 const test = suite('drill: trace');
 

@@ -1,12 +1,12 @@
 /** Makes traces of records that are made up, and reads those in files. */
 import { gunzipSync } from 'node:zlib';
-import { createHider } from '../../src/cli/run/secrets.js';
-import type { Trace } from '../../src/drill/trace/model.js';
-import { traceOfFailure } from '../../src/drill/trace/trace.js';
-import type { Hit, Recording } from '../../src/drill/recording.js';
-import { resultOfGap } from '../../src/drill/verdicts/verdict.js';
-import type { DrillResult } from '../../src/index.js';
-import { plan, QUIET } from './records.js';
+import { createHider } from '../../src/cli/run/secrets.ts';
+import type { Trace } from '../../src/drill/trace/model.ts';
+import { traceOfFailure } from '../../src/drill/trace/trace.ts';
+import type { Hit, Recording } from '../../src/drill/recording.ts';
+import { resultOfGap } from '../../src/drill/verdicts/verdict.ts';
+import type { DrillResult } from '../../src/index.ts';
+import { plan, QUIET } from './records.ts';
 
 interface Given {
   readonly quiet?: readonly [Recording, Recording];

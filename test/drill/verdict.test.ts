@@ -1,18 +1,18 @@
 /** How a drill judges a run, and what it says that the brokers saw. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { Account } from '../../src/drill/evidence/account.js';
-import { earlyCommits } from '../../src/drill/evidence/early-commits.js';
-import { runOf } from '../../src/drill/evidence/groups.js';
-import type { ServiceClients } from '../../src/drill/evidence/output-topics.js';
-import { fails, gated, isUnproven } from '../../src/drill/verdicts/gate.js';
-import { SERVICE_LISTENER } from '../../src/drill/service/service.js';
-import { reportText } from '../../src/drill/output/report-text.js';
-import type { Hit, Recording } from '../../src/drill/recording.js';
-import { check, withRun, type Trial } from '../../src/drill/verdicts/verdict.js';
-import type { ClientRequest, DrillResult } from '../../src/index.js';
-import { commit, fetch, plan, QUIET, request, recordingOf, write } from './records.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { Account } from '../../src/drill/evidence/account.ts';
+import { earlyCommits } from '../../src/drill/evidence/early-commits.ts';
+import { runOf } from '../../src/drill/evidence/groups.ts';
+import type { ServiceClients } from '../../src/drill/evidence/output-topics.ts';
+import { fails, gated, isUnproven } from '../../src/drill/verdicts/gate.ts';
+import { SERVICE_LISTENER } from '../../src/drill/service/service.ts';
+import { reportText } from '../../src/drill/output/report-text.ts';
+import type { Hit, Recording } from '../../src/drill/recording.ts';
+import { check, withRun, type Trial } from '../../src/drill/verdicts/verdict.ts';
+import type { ClientRequest, DrillResult } from '../../src/index.ts';
+import { commit, fetch, plan, QUIET, request, recordingOf, write } from './records.ts';
 
 const test = suite('the verdict of a drill');
 const HIT = { fault: 1 };

@@ -5,12 +5,12 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { connectStore, type BrokerInfo, type ConnectedStore } from '../../src/index.js';
-import { codeOf } from '../support/clusters.js';
-import { eventually } from '../support/deadline.js';
-import type { StoreProcess } from '../support/etcd/store-process.js';
-import { controllerOf, equalStores, onEtcd, optionsAt, withStores } from '../support/etcd/stores-in-etcd.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { connectStore, type BrokerInfo, type ConnectedStore } from '../../src/index.ts';
+import { codeOf } from '../support/clusters.ts';
+import { eventually } from '../support/deadline.ts';
+import type { StoreProcess } from '../support/etcd/store-process.ts';
+import { controllerOf, equalStores, onEtcd, optionsAt, withStores } from '../support/etcd/stores-in-etcd.ts';
 
 const test = suite('the controller of several processes');
 const onCluster = onEtcd(test, 'the controller of several processes', { size: 1 });

@@ -5,14 +5,14 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connectStateMachine, type ConnectedStateMachine, type ConnectStateMachineOptions } from '../../src/index.js';
-import { entryOf, scriptedMachine } from '../cluster/replicas/scripted-machine.js';
-import { eventually } from '../support/deadline.js';
-import { score } from '../support/machines/drifting-machine.js';
-import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
-import { keysInEtcd } from '../support/etcd/etcd-gateway.js';
-import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
-import { warningsOf } from '../support/warnings.js';
+import { connectStateMachine, type ConnectedStateMachine, type ConnectStateMachineOptions } from '../../src/index.ts';
+import { entryOf, scriptedMachine } from '../cluster/replicas/scripted-machine.ts';
+import { eventually } from '../support/deadline.ts';
+import { score } from '../support/machines/drifting-machine.ts';
+import type { EtcdCluster } from '../support/etcd/etcd-cluster.ts';
+import { keysInEtcd } from '../support/etcd/etcd-gateway.ts';
+import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.ts';
+import { warningsOf } from '../support/warnings.ts';
 
 const test = suite('diverged processes on etcd');
 const onCluster = onEtcd(test, 'diverged processes on etcd', { size: 1 });

@@ -7,7 +7,7 @@ import { randomUUID } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
+import { must } from '../../src/base/errors/assert.ts';
 import {
   connectStateMachine,
   connectStore,
@@ -17,14 +17,14 @@ import {
   type ConnectedStore,
   type ConnectOptions,
   type EngineHandle,
-} from '../../src/index.js';
-import { runCommand } from '../support/cli/command.js';
-import { withUp, type RunningUp } from '../support/cli/up.js';
-import { eventually, withDeadline } from '../support/deadline.js';
-import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../support/etcd/etcd-cluster.js';
-import { onEtcd } from '../support/etcd/stores-in-etcd.js';
-import failing from '../support/machines/failing-machine.js';
-import { ask } from '../support/service/service.js';
+} from '../../src/index.ts';
+import { runCommand } from '../support/cli/command.ts';
+import { withUp, type RunningUp } from '../support/cli/up.ts';
+import { eventually, withDeadline } from '../support/deadline.ts';
+import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../support/etcd/etcd-cluster.ts';
+import { onEtcd } from '../support/etcd/stores-in-etcd.ts';
+import failing from '../support/machines/failing-machine.ts';
+import { ask } from '../support/service/service.ts';
 
 const test = suite('the contract of both engines');
 const withEtcd = onEtcd(test, 'the contract on etcd', { size: 1 });

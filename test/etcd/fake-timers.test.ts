@@ -1,11 +1,11 @@
 /** A store in etcd continues to work while a test suite uses fake timers. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connectStore } from '../../src/index.js';
-import { codeOf } from '../support/clusters.js';
-import { must } from '../../src/base/errors/assert.js';
-import { withFakeTimers } from '../support/runtime/fake-timers.js';
-import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
+import { connectStore } from '../../src/index.ts';
+import { codeOf } from '../support/clusters.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import { withFakeTimers } from '../support/runtime/fake-timers.ts';
+import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.ts';
 
 const test = suite('fake timers and etcd');
 const onCluster = onEtcd(test, 'fake timers', { size: 1 });

@@ -5,12 +5,12 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { ClusterError, connectStore, type BrokerInfo, type MetadataStore } from '../../src/index.js';
-import { equalState, registerBrokers, rethrowPrintable, withCluster } from '../support/clusters.js';
-import { eventually, withDeadline } from '../support/deadline.js';
-import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
-import { isInFull } from '../support/in-full.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { ClusterError, connectStore, type BrokerInfo, type MetadataStore } from '../../src/index.ts';
+import { equalState, registerBrokers, rethrowPrintable, withCluster } from '../support/clusters.ts';
+import { eventually, withDeadline } from '../support/deadline.ts';
+import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.ts';
+import { isInFull } from '../support/in-full.ts';
 
 const test = suite('conditional increments under faults');
 const withEtcd = onEtcd(test, 'conditional increments on etcd');

@@ -7,12 +7,12 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError, connectStore, type ConnectedStore, type ConnectOptions } from '../../src/index.js';
-import { codeOf } from '../support/clusters.js';
-import { eventually, withDeadline } from '../support/deadline.js';
-import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
-import { deleteInEtcd, freeSpaceInEtcd, putInEtcd } from '../support/etcd/etcd-gateway.js';
-import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
+import { ClusterError, connectStore, type ConnectedStore, type ConnectOptions } from '../../src/index.ts';
+import { codeOf } from '../support/clusters.ts';
+import { eventually, withDeadline } from '../support/deadline.ts';
+import type { EtcdCluster } from '../support/etcd/etcd-cluster.ts';
+import { deleteInEtcd, freeSpaceInEtcd, putInEtcd } from '../support/etcd/etcd-gateway.ts';
+import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.ts';
 
 const outages = suite('etcd without an answer');
 const onThree = onEtcd(outages, 'etcd that does not answer');

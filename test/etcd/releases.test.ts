@@ -5,13 +5,13 @@
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connectStateMachine } from '../../src/index.js';
-import bank from '../support/machines/bank-machine.js';
-import { startWriter } from '../support/etcd/bank-writer.js';
-import { keysInEtcd } from '../support/etcd/etcd-gateway.js';
-import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
-import { runsOf } from '../support/in-full.js';
-import { buildRelease } from '../support/project/releases.js';
+import { connectStateMachine } from '../../src/index.ts';
+import bank from '../support/machines/bank-machine.ts';
+import { startWriter } from '../support/etcd/bank-writer.ts';
+import { keysInEtcd } from '../support/etcd/etcd-gateway.ts';
+import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.ts';
+import { runsOf } from '../support/in-full.ts';
+import { buildRelease } from '../support/project/releases.ts';
 
 const test = suite('1.4.0 in the same prefix');
 const onCluster = onEtcd(test, '1.4.0 in the same prefix', { size: 1 });

@@ -5,10 +5,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { eventually } from '../support/deadline.js';
-import { compactEtcd } from '../support/etcd/etcd-gateway.js';
-import { StoreProcess } from '../support/etcd/store-process.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { eventually } from '../support/deadline.ts';
+import { compactEtcd } from '../support/etcd/etcd-gateway.ts';
+import { StoreProcess } from '../support/etcd/store-process.ts';
 import {
   checkWrites,
   clientsOf,
@@ -20,7 +20,7 @@ import {
   watchedUpTo,
   withStores,
   writeMark,
-} from '../support/etcd/stores-in-etcd.js';
+} from '../support/etcd/stores-in-etcd.ts';
 
 const test = suite('a slow reader of the log in etcd');
 const onCluster = onEtcd(test, 'a slow reader of the log in etcd');

@@ -5,13 +5,13 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connectStateMachine, connectStore, type ConnectedStateMachine } from '../../src/index.js';
-import { eventually } from '../support/deadline.js';
-import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
-import { deleteInEtcd, keysInEtcd, putInEtcd } from '../support/etcd/etcd-gateway.js';
-import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
-import till from '../support/machines/till-machine.js';
-import { warningsOf } from '../support/warnings.js';
+import { connectStateMachine, connectStore, type ConnectedStateMachine } from '../../src/index.ts';
+import { eventually } from '../support/deadline.ts';
+import type { EtcdCluster } from '../support/etcd/etcd-cluster.ts';
+import { deleteInEtcd, keysInEtcd, putInEtcd } from '../support/etcd/etcd-gateway.ts';
+import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.ts';
+import till from '../support/machines/till-machine.ts';
+import { warningsOf } from '../support/warnings.ts';
 
 const test = suite('snapshots in etcd');
 const onCluster = onEtcd(test, 'snapshots in etcd', { size: 1 });

@@ -6,15 +6,15 @@
 import { deepStrictEqual, rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connectStateMachine, connectStore, upgradeRules } from '../../src/index.js';
-import bank from '../support/machines/bank-machine.js';
-import { startWriter } from '../support/etcd/bank-writer.js';
-import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
-import { putInEtcd } from '../support/etcd/etcd-gateway.js';
-import { SLOW_LINK } from '../support/etcd/relay.js';
-import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
-import { runsOf } from '../support/in-full.js';
-import { checkStoredBank, storedKeys } from '../support/machines/stored-bank.js';
+import { connectStateMachine, connectStore, upgradeRules } from '../../src/index.ts';
+import bank from '../support/machines/bank-machine.ts';
+import { startWriter } from '../support/etcd/bank-writer.ts';
+import type { EtcdCluster } from '../support/etcd/etcd-cluster.ts';
+import { putInEtcd } from '../support/etcd/etcd-gateway.ts';
+import { SLOW_LINK } from '../support/etcd/relay.ts';
+import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.ts';
+import { runsOf } from '../support/in-full.ts';
+import { checkStoredBank, storedKeys } from '../support/machines/stored-bank.ts';
 
 const test = suite("a user's state machine on etcd");
 const onCluster = onEtcd(test, "a user's state machine on etcd");

@@ -6,7 +6,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SLOW_LINK } from '../support/etcd/relay.js';
+import { SLOW_LINK } from '../support/etcd/relay.ts';
 import {
   checkWrites,
   clientsOf,
@@ -15,7 +15,7 @@ import {
   equalWatches,
   onEtcd,
   withStores,
-} from '../support/etcd/stores-in-etcd.js';
+} from '../support/etcd/stores-in-etcd.ts';
 
 const test = suite('several processes on one etcd');
 const onCluster = onEtcd(test, 'several processes that write to one etcd');

@@ -2,8 +2,8 @@
  * The events that may happen next in an explored cluster, each packed into one number: its kind, its node, and an
  * argument, which is a message or a position in a list.
  */
-import type { TimerName } from '../../src/consensus/raft/messages.js';
-import { COUNTED, COUNTED_TIMERS } from './scenario.js';
+import type { TimerName } from '../../src/consensus/raft/messages.ts';
+import { COUNTED, COUNTED_TIMERS } from './scenario.ts';
 
 export const ACTIONS = [
   'deliver',

@@ -2,8 +2,8 @@
  * A 64-bit hash of a cluster's state. States that differ only by a permutation of the nodes have the same hash: it is
  * the lowest hash over all namings. The hashes of nodes and messages are added up, so their order does not matter.
  */
-import { NO_MESSAGE, type Explorer, type State } from './explorer.js';
-import { mix } from './hash-text.js';
+import { NO_MESSAGE, type Explorer, type State } from './explorer.ts';
+import { mix } from './hash-text.ts';
 
 export class CanonicalHash {
   high = 0;

@@ -4,14 +4,14 @@
  * It is part of an explored state, so that equal states have equal futures, checks included. This file also checks the
  * properties of the whole cluster.
  */
-import { includesMember } from '../../src/consensus/raft/configuration.js';
-import { payloadAt } from '../../src/consensus/raft/entries.js';
-import type { Configuration, Member } from '../../src/consensus/raft/messages.js';
-import { demand } from '../../src/simulation/checks/violation.js';
-import { lastSyncedIndex, writtenTermAt } from '../../src/simulation/disk/disk.js';
-import type { LocalNode } from './local-node.js';
-import type { Names } from './names.js';
-import type { LogView, Note } from './one-turn.js';
+import { includesMember } from '../../src/consensus/raft/configuration.ts';
+import { payloadAt } from '../../src/consensus/raft/entries.ts';
+import type { Configuration, Member } from '../../src/consensus/raft/messages.ts';
+import { demand } from '../../src/simulation/checks/violation.ts';
+import { lastSyncedIndex, writtenTermAt } from '../../src/simulation/disk/disk.ts';
+import type { LocalNode } from './local-node.ts';
+import type { Names } from './names.ts';
+import type { LogView, Note } from './one-turn.ts';
 
 interface Entry {
   readonly term: number;

@@ -3,8 +3,8 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { PlantedDefect } from './planted-defects.js';
-import type { search } from './search.js';
+import type { PlantedDefect } from './planted-defects.ts';
+import type { search } from './search.ts';
 
 const COPIED = [
   'src/base/errors',

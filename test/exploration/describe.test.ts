@@ -1,11 +1,11 @@
 /** The texts that distinguish messages and nodes leave nothing out: a change of any leaf changes the text. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import type { EntryRun } from '../../src/consensus/raft/entries.js';
-import type { RaftMessage } from '../../src/consensus/raft/messages.js';
-import { createDisk, sync, write } from '../../src/simulation/disk/disk.js';
-import { leaves, withOther, type Path } from '../consensus/raft/support/leaves.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { EntryRun } from '../../src/consensus/raft/entries.ts';
+import type { RaftMessage } from '../../src/consensus/raft/messages.ts';
+import { createDisk, sync, write } from '../../src/simulation/disk/disk.ts';
+import { leaves, withOther, type Path } from '../consensus/raft/support/leaves.ts';
 import {
   configurationOf,
   createNetwork,
@@ -14,10 +14,10 @@ import {
   proposeAndSettle,
   stateOf,
   textPayloads,
-} from '../consensus/raft/support/network.js';
-import { describeMessage } from './describe.js';
-import { nodeText, type LocalNode } from './local-node.js';
-import { allNames } from './names.js';
+} from '../consensus/raft/support/network.ts';
+import { describeMessage } from './describe.ts';
+import { nodeText, type LocalNode } from './local-node.ts';
+import { allNames } from './names.ts';
 
 const names = must(allNames(4)[0], 'a naming');
 const snapshot = { index: 2, term: 1, configuration: configurationOf([1, 2, 3], [4]) };

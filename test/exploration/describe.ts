@@ -2,11 +2,11 @@
  * Complete text forms of messages, logs and disks. The text that a counterexample prints also distinguishes one message
  * or disk from another, under any naming of the nodes.
  */
-import { unreachable } from '../../src/base/errors/assert.js';
-import { payloadAt, type EntryRun } from '../../src/consensus/raft/entries.js';
-import type { RaftMessage, SnapshotDescription } from '../../src/consensus/raft/messages.js';
-import { syncedTerm, syncedVote, type Disk } from '../../src/simulation/disk/disk.js';
-import type { Names } from './names.js';
+import { unreachable } from '../../src/base/errors/assert.ts';
+import { payloadAt, type EntryRun } from '../../src/consensus/raft/entries.ts';
+import type { RaftMessage, SnapshotDescription } from '../../src/consensus/raft/messages.ts';
+import { syncedTerm, syncedVote, type Disk } from '../../src/simulation/disk/disk.ts';
+import type { Names } from './names.ts';
 
 export function describeMessage(message: RaftMessage, names: Names): string {
   const { kind, from, to, term } = message;

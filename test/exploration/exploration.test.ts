@@ -5,19 +5,19 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { createRandom, drawInteger, type Random } from '../../src/base/random/random.js';
-import { packAction } from './actions.js';
-import { CanonicalHash } from './canonical-hash.js';
-import { describeMessage } from './describe.js';
-import type { Explorer, State, Step } from './explorer.js';
-import { historyText } from './cluster-history.js';
-import { nodeText, type LocalNode } from './local-node.js';
-import { prepare, type Prepared } from './prepare.js';
-import type { Scenario } from './scenario.js';
-import { SCENARIOS } from './scenarios.js';
-import { search } from './search.js';
-import { collisionBound, VisitedStates } from './visited-states.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { createRandom, drawInteger, type Random } from '../../src/base/random/random.ts';
+import { packAction } from './actions.ts';
+import { CanonicalHash } from './canonical-hash.ts';
+import { describeMessage } from './describe.ts';
+import type { Explorer, State, Step } from './explorer.ts';
+import { historyText } from './cluster-history.ts';
+import { nodeText, type LocalNode } from './local-node.ts';
+import { prepare, type Prepared } from './prepare.ts';
+import type { Scenario } from './scenario.ts';
+import { SCENARIOS } from './scenarios.ts';
+import { search } from './search.ts';
+import { collisionBound, VisitedStates } from './visited-states.ts';
 
 const WALKS = 6;
 const WALK_STEPS = 50;

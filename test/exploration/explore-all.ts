@@ -1,9 +1,9 @@
 /** Searches all scenarios with two threads. Each thread has its own table of visited states. */
 import { Worker } from 'node:worker_threads';
-import { must } from '../../src/base/errors/assert.js';
-import type { SearchReport, SearchRequest } from './explore-worker.js';
-import { SCENARIOS } from './scenarios.js';
-import type { SearchResult } from './search.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { SearchReport, SearchRequest } from './explore-worker.ts';
+import { SCENARIOS } from './scenarios.ts';
+import type { SearchResult } from './search.ts';
 
 const THREADS = 2;
 

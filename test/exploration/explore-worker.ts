@@ -1,8 +1,8 @@
 /** One thread of an exploration: it searches the scenario that it receives, and reports its progress. */
 import { parentPort } from 'node:worker_threads';
-import { must } from '../../src/base/errors/assert.js';
-import { SCENARIOS } from './scenarios.js';
-import { search, type SearchResult } from './search.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { SCENARIOS } from './scenarios.ts';
+import { search, type SearchResult } from './search.ts';
 
 export interface SearchRequest {
   /** The scenario's position in `SCENARIOS`. */

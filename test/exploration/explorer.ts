@@ -2,15 +2,15 @@
  * The states of an explored cluster and the successors of each. A state consists of a few numbers: each node, the
  * history, the rest of the allowance (two words of 4 bits each), and the messages in flight in ascending order.
  */
-import { must } from '../../src/base/errors/assert.js';
-import { checkLogsMatch, EMPTY_HISTORY, extendHistory, historyText, type ClusterHistory } from './cluster-history.js';
-import { countedBy, packAction, unpackAction, type Action } from './actions.js';
-import { Interner } from './interner.js';
-import { createLocalNode, type LocalNode } from './local-node.js';
-import type { Checks } from './turn-checks.js';
-import { LocalTurns, type LocalOutcome } from './local-turns.js';
-import { allNames, type Names } from './names.js';
-import { COUNTED, nodesOf, UNLIMITED, type Allowance, type Scenario } from './scenario.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { checkLogsMatch, EMPTY_HISTORY, extendHistory, historyText, type ClusterHistory } from './cluster-history.ts';
+import { countedBy, packAction, unpackAction, type Action } from './actions.ts';
+import { Interner } from './interner.ts';
+import { createLocalNode, type LocalNode } from './local-node.ts';
+import type { Checks } from './turn-checks.ts';
+import { LocalTurns, type LocalOutcome } from './local-turns.ts';
+import { allNames, type Names } from './names.ts';
+import { COUNTED, nodesOf, UNLIMITED, type Allowance, type Scenario } from './scenario.ts';
 
 export type State = Uint32Array;
 /** An empty place. It is higher than any message. */

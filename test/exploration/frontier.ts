@@ -1,5 +1,5 @@
 /** A queue of states of equal width, stored in chunks. A chunk is freed once all its states have been taken. */
-import { must } from '../../src/base/errors/assert.js';
+import { must } from '../../src/base/errors/assert.ts';
 
 const CHUNK_STATES = 2 ** 14;
 

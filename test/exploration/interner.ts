@@ -3,9 +3,9 @@
  * equal if they have the same text under the nodes' own names, compared by a 64-bit hash. The hash under every other
  * naming is kept too, for the canonical form.
  */
-import { must } from '../../src/base/errors/assert.js';
-import { hashText } from './hash-text.js';
-import type { Names } from './names.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { hashText } from './hash-text.ts';
+import type { Names } from './names.ts';
 
 export class Interner<T> {
   readonly #namings: readonly Names[];

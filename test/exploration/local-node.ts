@@ -9,15 +9,15 @@ import type {
   SnapshotDescription,
   TimerName,
   SnapshotRead,
-} from '../../src/consensus/raft/messages.js';
-import { canonicalState, copyState } from '../consensus/raft/support/state-copy.js';
-import type { RaftState } from '../../src/consensus/raft/state.js';
-import { configurationAt } from '../../src/consensus/raft/configuration.js';
-import { termAt } from '../../src/consensus/raft/log.js';
-import { must, unreachable } from '../../src/base/errors/assert.js';
-import { createDisk, type Disk } from '../../src/simulation/disk/disk.js';
-import { describeDisk, describeSnapshot } from './describe.js';
-import type { Names } from './names.js';
+} from '../../src/consensus/raft/messages.ts';
+import { canonicalState, copyState } from '../consensus/raft/support/state-copy.ts';
+import type { RaftState } from '../../src/consensus/raft/state.ts';
+import { configurationAt } from '../../src/consensus/raft/configuration.ts';
+import { termAt } from '../../src/consensus/raft/log.ts';
+import { must, unreachable } from '../../src/base/errors/assert.ts';
+import { createDisk, type Disk } from '../../src/simulation/disk/disk.ts';
+import { describeDisk, describeSnapshot } from './describe.ts';
+import type { Names } from './names.ts';
 
 /** A task that the shell performs at any time between turns. Only a crash can cancel it. */
 export type ShellTask =

@@ -2,18 +2,18 @@
  * The turns of single nodes. The core performs each of them once: a node's state and its inputs determine the outcome,
  * so it is known when both occur again, in any cluster. Nodes and messages are represented by their numbers.
  */
-import { must } from '../../src/base/errors/assert.js';
-import type { Input, RaftMessage } from '../../src/consensus/raft/messages.js';
-import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.js';
-import type { Violation } from '../../src/simulation/checks/violation.js';
-import { TIMERS, packAction, unpackAction, type Action } from './actions.js';
-import { describeMessage, describeRuns } from './describe.js';
-import { Interner } from './interner.js';
-import { crashed, finishTask, nodeText, takeSnapshot, type LocalNode } from './local-node.js';
-import type { Names } from './names.js';
-import { performInputs, restart, type Note, type Outcome } from './one-turn.js';
-import type { Scenario } from './scenario.js';
-import type { Checks } from './turn-checks.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { Input, RaftMessage } from '../../src/consensus/raft/messages.ts';
+import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.ts';
+import type { Violation } from '../../src/simulation/checks/violation.ts';
+import { TIMERS, packAction, unpackAction, type Action } from './actions.ts';
+import { describeMessage, describeRuns } from './describe.ts';
+import { Interner } from './interner.ts';
+import { crashed, finishTask, nodeText, takeSnapshot, type LocalNode } from './local-node.ts';
+import type { Names } from './names.ts';
+import { performInputs, restart, type Note, type Outcome } from './one-turn.ts';
+import type { Scenario } from './scenario.ts';
+import type { Checks } from './turn-checks.ts';
 
 export interface LocalOutcome {
   readonly node: number;

@@ -2,10 +2,10 @@
  * Names for the nodes of a cluster. A state whose nodes are permuted behaves the same, so an explorer needs to see only
  * one of the permutations. The first naming gives each node its own id.
  */
-import { EntryKind } from '../../src/consensus/raft/entries.js';
-import { unpackConfiguration } from '../../src/consensus/raft/configuration.js';
-import type { Configuration, Member } from '../../src/consensus/raft/messages.js';
-import type { CanonicalNames } from '../consensus/raft/support/state-copy.js';
+import { EntryKind } from '../../src/consensus/raft/entries.ts';
+import { unpackConfiguration } from '../../src/consensus/raft/configuration.ts';
+import type { Configuration, Member } from '../../src/consensus/raft/messages.ts';
+import type { CanonicalNames } from '../consensus/raft/support/state-copy.ts';
 
 export interface Names extends CanonicalNames {
   configuration(configuration: Configuration): string;

@@ -2,14 +2,14 @@
  * One turn of the shipped core (`performTurn`) on a copy of a node, once to its end and once up to each effect before
  * which a crash makes a difference: unsynced writes are then lost, and sent messages are in flight.
  */
-import { unreachable } from '../../src/base/errors/assert.js';
-import type { Configuration, Input, RaftMessage, TimerName } from '../../src/consensus/raft/messages.js';
-import { termAt } from '../../src/consensus/raft/log.js';
-import { currentConfiguration } from '../../src/consensus/raft/peers.js';
-import { createRaft, type RaftState } from '../../src/consensus/raft/state.js';
-import { defaultRaftLimits, type RaftLimits } from '../../src/consensus/raft/limits.js';
-import { performTurn, type TurnEffect } from '../../src/consensus/raft/turn.js';
-import { Violation } from '../../src/simulation/checks/violation.js';
+import { unreachable } from '../../src/base/errors/assert.ts';
+import type { Configuration, Input, RaftMessage, TimerName } from '../../src/consensus/raft/messages.ts';
+import { termAt } from '../../src/consensus/raft/log.ts';
+import { currentConfiguration } from '../../src/consensus/raft/peers.ts';
+import { createRaft, type RaftState } from '../../src/consensus/raft/state.ts';
+import { defaultRaftLimits, type RaftLimits } from '../../src/consensus/raft/limits.ts';
+import { performTurn, type TurnEffect } from '../../src/consensus/raft/turn.ts';
+import { Violation } from '../../src/simulation/checks/violation.ts';
 import {
   compactDisk,
   lastSyncedIndex,
@@ -20,8 +20,8 @@ import {
   write,
   writtenTermAt,
   type Disk,
-} from '../../src/simulation/disk/disk.js';
-import { copyDisk, copyOfState, crashed, type LocalNode, type ShellTask } from './local-node.js';
+} from '../../src/simulation/disk/disk.ts';
+import { copyDisk, copyOfState, crashed, type LocalNode, type ShellTask } from './local-node.ts';
 import {
   checkApplied,
   checkAtRest,
@@ -31,7 +31,7 @@ import {
   noteBefore,
   type Before,
   type Checks,
-} from './turn-checks.js';
+} from './turn-checks.ts';
 
 /** An event of a turn that concerns the whole cluster. */
 export type Note =

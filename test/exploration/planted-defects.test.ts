@@ -7,10 +7,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { occurrences, withDefect } from './defective-explorer.js';
-import { PLANTED_DEFECTS } from './planted-defects.js';
-import { SCENARIOS } from './scenarios.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { occurrences, withDefect } from './defective-explorer.ts';
+import { PLANTED_DEFECTS } from './planted-defects.ts';
+import { SCENARIOS } from './scenarios.ts';
 
 const MAXIMUM_STATES = 400_000;
 

@@ -2,7 +2,7 @@
  * Known ways to get Raft wrong, each as a change of the compiled core, with the scenario in which exploration must find
  * it. `text` occurs exactly once in `file` as `tsc` emits it.
  */
-import { answersBeforeSync } from '../support/runtime/turn-order-defect.js';
+import { answersBeforeSync } from '../support/runtime/turn-order-defect.ts';
 
 export interface PlantedDefect {
   readonly name: string;

@@ -2,12 +2,12 @@
  * Brings an explorer to the start of its scenario. It performs turns of the same core in the order that the scenario
  * specifies, with all checks and without the scenario's bound.
  */
-import { assert, must } from '../../src/base/errors/assert.js';
-import { Violation } from '../../src/simulation/checks/violation.js';
-import { TIMERS, type Action } from './actions.js';
-import { Explorer, type State, type Step } from './explorer.js';
-import { allowance, COUNTED, UNLIMITED, type Preparation, type Scenario } from './scenario.js';
-import type { Checks } from './turn-checks.js';
+import { assert, must } from '../../src/base/errors/assert.ts';
+import { Violation } from '../../src/simulation/checks/violation.ts';
+import { TIMERS, type Action } from './actions.ts';
+import { Explorer, type State, type Step } from './explorer.ts';
+import { allowance, COUNTED, UNLIMITED, type Preparation, type Scenario } from './scenario.ts';
+import type { Checks } from './turn-checks.ts';
 
 const PREPARING_IN_FLIGHT = 24;
 const MAXIMUM_DELIVERIES = 200;

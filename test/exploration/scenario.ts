@@ -2,7 +2,7 @@
  * A bounded exploration: its start, the events that may follow, and how often each may happen. Everything within the
  * bound is explored in every order.
  */
-import type { MembershipChange, RaftMessage, TimerName } from '../../src/consensus/raft/messages.js';
+import type { MembershipChange, RaftMessage, TimerName } from '../../src/consensus/raft/messages.ts';
 
 /** Events that the bound counts, each at most 14 times. `UNLIMITED` events are not counted. */
 export const COUNTED = [

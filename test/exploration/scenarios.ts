@@ -1,5 +1,5 @@
 /** The scenarios that are explored with the shipped core, and their bounds. */
-import { UNLIMITED, type Preparation, type Scenario } from './scenario.js';
+import { UNLIMITED, type Preparation, type Scenario } from './scenario.ts';
 
 const ALL = [1, 2, 3];
 

@@ -3,15 +3,15 @@
  * budget is used up. A counterexample is therefore a shortest one, and an interrupted search is complete up to the
  * depth that it reports.
  */
-import { Violation } from '../../src/simulation/checks/violation.js';
-import { CanonicalHash } from './canonical-hash.js';
-import type { Explorer, State, Step } from './explorer.js';
-import { Frontier } from './frontier.js';
-import { prepare, type Prepared } from './prepare.js';
-import type { Scenario } from './scenario.js';
-import type { Checks } from './turn-checks.js';
-import { describeTrace } from './trace.js';
-import { collisionBound, VisitedStates } from './visited-states.js';
+import { Violation } from '../../src/simulation/checks/violation.ts';
+import { CanonicalHash } from './canonical-hash.ts';
+import type { Explorer, State, Step } from './explorer.ts';
+import { Frontier } from './frontier.ts';
+import { prepare, type Prepared } from './prepare.ts';
+import type { Scenario } from './scenario.ts';
+import type { Checks } from './turn-checks.ts';
+import { describeTrace } from './trace.ts';
+import { collisionBound, VisitedStates } from './visited-states.ts';
 
 export interface Counterexample {
   readonly violation: Violation;

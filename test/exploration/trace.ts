@@ -1,10 +1,10 @@
 /** A counterexample as readable text: the start, and then one line per event. */
-import { lastLogIndex } from '../../src/consensus/raft/log.js';
-import { TIMERS } from './actions.js';
-import { describeMessage, describeRuns, plainly } from './describe.js';
-import type { Violation } from '../../src/simulation/checks/violation.js';
-import type { Explorer, State, Step } from './explorer.js';
-import { taskText, type LocalNode } from './local-node.js';
+import { lastLogIndex } from '../../src/consensus/raft/log.ts';
+import { TIMERS } from './actions.ts';
+import { describeMessage, describeRuns, plainly } from './describe.ts';
+import type { Violation } from '../../src/simulation/checks/violation.ts';
+import type { Explorer, State, Step } from './explorer.ts';
+import { taskText, type LocalNode } from './local-node.ts';
 
 export function describeTrace(
   explorer: Explorer,

@@ -2,12 +2,12 @@
  * The checks of one turn of one node, independent of the others: no message depends on unsynced data (thesis 3.8),
  * terms and the commit index only grow, a node votes once per term, and a leader never changes its own log.
  */
-import { sameMember } from '../../src/consensus/raft/configuration.js';
-import { lastIndexOf, type EntryRun } from '../../src/consensus/raft/entries.js';
-import { lastLogIndex, termAt } from '../../src/consensus/raft/log.js';
-import type { RaftMessage, Persist } from '../../src/consensus/raft/messages.js';
-import type { RaftState } from '../../src/consensus/raft/state.js';
-import { demand } from '../../src/simulation/checks/violation.js';
+import { sameMember } from '../../src/consensus/raft/configuration.ts';
+import { lastIndexOf, type EntryRun } from '../../src/consensus/raft/entries.ts';
+import { lastLogIndex, termAt } from '../../src/consensus/raft/log.ts';
+import type { RaftMessage, Persist } from '../../src/consensus/raft/messages.ts';
+import type { RaftState } from '../../src/consensus/raft/state.ts';
+import { demand } from '../../src/simulation/checks/violation.ts';
 import {
   lastSyncedIndex,
   lastWrittenIndex,
@@ -15,7 +15,7 @@ import {
   syncedVote,
   writtenTermAt,
   type Disk,
-} from '../../src/simulation/disk/disk.js';
+} from '../../src/simulation/disk/disk.ts';
 
 /**
  * `cluster`: single turns are not checked, so that a defect is found only by the harm that it does to the whole

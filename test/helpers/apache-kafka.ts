@@ -1,9 +1,9 @@
 /** Runs the cases for every cluster on three brokers of Apache Kafka, with SASL. Needs a JDK 25 and Maven. */
-import { connectKafka } from '../../src/index.js';
-import { PASSWORD } from '../comparison/names.js';
-import { startKafka } from '../comparison/sides.js';
-import { findKafkaJars } from '../support/kafka/kafka-jars.js';
-import { helperCases } from './helper-cases.js';
+import { connectKafka } from '../../src/index.ts';
+import { PASSWORD } from '../comparison/names.ts';
+import { startKafka } from '../comparison/sides.ts';
+import { findKafkaJars } from '../support/kafka/kafka-jars.ts';
+import { helperCases } from './helper-cases.ts';
 
 const jars = await findKafkaJars();
 console.log('Starting Apache Kafka');

@@ -3,8 +3,8 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connectKafka, type ClusterError, type KafkaOptions } from '../../src/index.js';
-import { codeOf, withCluster } from '../support/clusters.js';
+import { connectKafka, type ClusterError, type KafkaOptions } from '../../src/index.ts';
+import { codeOf, withCluster } from '../support/clusters.ts';
 
 const test = suite('connectKafka');
 

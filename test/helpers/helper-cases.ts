@@ -7,11 +7,11 @@ import { randomUUID } from 'node:crypto';
 import { promisify } from 'node:util';
 import { Kafka, logLevel, type Admin, type KafkaConfig } from 'kafkajs';
 import * as assert from 'uvu/assert';
-import { findProgram } from '../../bench/peers/availability.js';
-import type { KafkaHelpers, TopicHelpers } from '../../src/index.js';
-import { consumerGroupHeartbeat, ask, findCoordinator } from '../support/kafka/kafka-client.js';
-import { codeOf } from '../support/clusters.js';
-import { eventually } from '../support/deadline.js';
+import { findProgram } from '../../bench/peers/availability.ts';
+import type { KafkaHelpers, TopicHelpers } from '../../src/index.ts';
+import { consumerGroupHeartbeat, ask, findCoordinator } from '../support/kafka/kafka-client.ts';
+import { codeOf } from '../support/clusters.ts';
+import { eventually } from '../support/deadline.ts';
 
 export interface Setting {
   readonly helpers: KafkaHelpers;

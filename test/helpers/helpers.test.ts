@@ -3,9 +3,9 @@
  * @long Consumers join groups.
  */
 import { suite } from 'uvu';
-import { connectKafka, type Cluster, type ConnectedKafka } from '../../src/index.js';
-import { rethrowPrintable, startTestCluster } from '../support/clusters.js';
-import { helperCases } from './helper-cases.js';
+import { connectKafka, type Cluster, type ConnectedKafka } from '../../src/index.ts';
+import { rethrowPrintable, startTestCluster } from '../support/clusters.ts';
+import { helperCases } from './helper-cases.ts';
 
 const test = suite('helpers');
 

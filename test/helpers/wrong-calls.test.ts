@@ -6,8 +6,8 @@ import { runInNewContext } from 'node:vm';
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster, ClusterError } from '../../src/index.js';
-import { codeOf, startTestCluster, withCluster } from '../support/clusters.js';
+import type { Cluster, ClusterError } from '../../src/index.ts';
+import { codeOf, startTestCluster, withCluster } from '../support/clusters.ts';
 
 const test = suite('wrong calls of helpers');
 

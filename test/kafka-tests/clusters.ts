@@ -1,8 +1,8 @@
 /** Starts the clusters that Kafka's tests ask for: Conclave, or Apache Kafka as the control. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isBrokerSetting, startCluster } from '../../src/index.js';
-import { startJvm, type Jvm, type JvmPlace } from './jvm.js';
+import { isBrokerSetting, startCluster } from '../../src/index.ts';
+import { startJvm, type Jvm, type JvmPlace } from './jvm.ts';
 
 type Settings = Readonly<Record<string, string>>;
 

@@ -2,12 +2,12 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { conclaveHost, kafkaHost } from './clusters.js';
-import { startJvm, type JvmPlace } from './jvm.js';
-import { Lane, type Job } from './lane.js';
-import { methodsToRun, parseList } from './lists.js';
-import type { Plan, RunMessage } from './run.js';
-import { buildStandIn, CURRENT, findTestJars, FOLDER, SUITES, type Release, type Suite } from './suites.js';
+import { conclaveHost, kafkaHost } from './clusters.ts';
+import { startJvm, type JvmPlace } from './jvm.ts';
+import { Lane, type Job } from './lane.ts';
+import { methodsToRun, parseList } from './lists.ts';
+import type { Plan, RunMessage } from './run.ts';
+import { buildStandIn, CURRENT, findTestJars, FOLDER, SUITES, type Release, type Suite } from './suites.ts';
 
 interface Task extends Job {
   readonly owner: string;

@@ -1,7 +1,7 @@
 /** Runs test classes one after another in one JVM, and starts the clusters that they ask for. */
 import { appendFileSync } from 'node:fs';
-import { withPorts, type ClusterPlan, type Host, type TestCluster } from './clusters.js';
-import { startJvm, type Jvm, type JvmPlace } from './jvm.js';
+import { withPorts, type ClusterPlan, type Host, type TestCluster } from './clusters.ts';
+import { startJvm, type Jvm, type JvmPlace } from './jvm.ts';
 
 export interface Job {
   /** The class, with its package. */

@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FAILURE_REASONS, check, kindOf, methodsToRun, parseList, type Result } from './lists.js';
-import { FOLDER } from './suites.js';
+import { FAILURE_REASONS, check, kindOf, methodsToRun, parseList, type Result } from './lists.ts';
+import { FOLDER } from './suites.ts';
 
 const test = suite("the lists of Kafka's tests");
 const read = (file: string): string => readFileSync(join(FOLDER, file), 'utf8');

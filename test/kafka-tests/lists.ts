@@ -1,5 +1,5 @@
 /** Reads the lists of what is not run and of what is expected to fail, and judges results by them. */
-import type { Outcome } from './lane.js';
+import type { Outcome } from './lane.ts';
 
 export interface Entry {
   /** `suite/Class`, `suite/Class.method` or `suite/Class.method#run`. A `*` stands for any part of a name. */

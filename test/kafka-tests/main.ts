@@ -3,7 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { DEFAULT_LANES, runKafkaTests } from './run.js';
+import { DEFAULT_LANES, runKafkaTests } from './run.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

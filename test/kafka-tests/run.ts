@@ -5,9 +5,9 @@ import { appendFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { GateOptions, GateRow } from '../proof/gate.js';
-import { covers, check, nameOf, parseList, type Result } from './lists.js';
-import { CURRENT, findTestJars, FOLDER, SUITES } from './suites.js';
+import type { GateOptions, GateRow } from '../proof/gate.ts';
+import { covers, check, nameOf, parseList, type Result } from './lists.ts';
+import { CURRENT, findTestJars, FOLDER, SUITES } from './suites.ts';
 
 export interface RunOptions {
   /** Patterns as in the lists. */

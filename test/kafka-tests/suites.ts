@@ -3,10 +3,10 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { KAFKA_VERSION, SHORT_RUN } from '../../bench/kafka/jars.js';
-import { runProgram } from '../support/project/installed-package.js';
-import { findJars, type Artifact } from '../support/kafka/kafka-jars.js';
-import { repositoryRoot } from '../support/project/repository.js';
+import { KAFKA_VERSION, SHORT_RUN } from '../../bench/kafka/jars.ts';
+import { runProgram } from '../support/project/installed-package.ts';
+import { findJars, type Artifact } from '../support/kafka/kafka-jars.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 export interface Release {
   readonly version: string;

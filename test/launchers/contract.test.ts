@@ -13,14 +13,14 @@ import { gunzipSync } from 'node:zlib';
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseCommandLine } from '../../src/cli/command-line.js';
-import { flagsOf, type LaunchOptions, type LaunchRequest } from '../../src/cli/launch/launch-command.js';
-import { startGiven, type GivenCluster, type Launched } from '../../src/cli/launch/cluster-pool.js';
-import type { RunRequest } from '../../src/cli/run/run-command.js';
-import { mainFile } from '../support/cli/command.js';
-import { eventually } from '../support/deadline.js';
-import { ask } from '../support/service/service.js';
-import { isInFull } from '../support/in-full.js';
+import { parseCommandLine } from '../../src/cli/command-line.ts';
+import { flagsOf, type LaunchOptions, type LaunchRequest } from '../../src/cli/launch/launch-command.ts';
+import { startGiven, type GivenCluster, type Launched } from '../../src/cli/launch/cluster-pool.ts';
+import type { RunRequest } from '../../src/cli/run/run-command.ts';
+import { mainFile } from '../support/cli/command.ts';
+import { eventually } from '../support/deadline.ts';
+import { ask } from '../support/service/service.ts';
+import { isInFull } from '../support/in-full.ts';
 
 const test = suite('the contract of the launchers');
 

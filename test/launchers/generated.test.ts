@@ -1,8 +1,8 @@
 /** The committed calls of the launchers are those of the present table. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { generatedFiles, GO_FILE, NODE_FILE } from '../../src/launchers/generator/files.js';
-import { readProjectFile } from '../support/project/repository.js';
+import { generatedFiles, GO_FILE, NODE_FILE } from '../../src/launchers/generator/files.ts';
+import { readProjectFile } from '../support/project/repository.ts';
 
 const test = suite('generated calls');
 

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findProgram } from '../../bench/peers/availability.js';
-import { installWithPip } from '../support/project/downloads.js';
-import { runProgram } from '../support/project/installed-package.js';
-import { repositoryRoot } from '../support/project/repository.js';
+import { findProgram } from '../../bench/peers/availability.ts';
+import { installWithPip } from '../support/project/downloads.ts';
+import { runProgram } from '../support/project/installed-package.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 const root = fileURLToPath(repositoryRoot);
 const scratch = mkdtempSync(join(tmpdir(), 'conclave-lint-'));

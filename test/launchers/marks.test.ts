@@ -7,13 +7,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseCommandLine } from '../../src/cli/command-line.js';
-import { startGiven } from '../../src/cli/launch/cluster-pool.js';
-import type { RunRequest } from '../../src/cli/run/run-command.js';
-import { mainFile } from '../support/cli/command.js';
-import { installWithPip, lacks } from '../support/project/downloads.js';
-import { runProgram } from '../support/project/installed-package.js';
-import { inRepository, preparePython } from './programs.js';
+import { parseCommandLine } from '../../src/cli/command-line.ts';
+import { startGiven } from '../../src/cli/launch/cluster-pool.ts';
+import type { RunRequest } from '../../src/cli/run/run-command.ts';
+import { mainFile } from '../support/cli/command.ts';
+import { installWithPip, lacks } from '../support/project/downloads.ts';
+import { runProgram } from '../support/project/installed-package.ts';
+import { inRepository, preparePython } from './programs.ts';
 
 const test = suite('the marks of tests');
 

@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { passInQuarkus, passInSpring, runInTestNg } from './spring-project.js';
+import { passInQuarkus, passInSpring, runInTestNg } from './spring-project.ts';
 
 const test = suite('the JVM launcher under other frameworks');
 

@@ -2,8 +2,8 @@
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { packed, runProgram } from '../support/project/installed-package.js';
-import { repositoryRoot } from '../support/project/repository.js';
+import { packed, runProgram } from '../support/project/installed-package.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 export const inRepository = (path: string): string => fileURLToPath(new URL(path, repositoryRoot));
 

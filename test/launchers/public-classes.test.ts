@@ -1,9 +1,9 @@
 /** The launchers and drop-ins use only the public API of other libraries, since the rest may move at any time. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { listFiles } from '../support/project/installed-package.js';
-import { readProjectFile } from '../support/project/repository.js';
-import { inRepository } from './programs.js';
+import { listFiles } from '../support/project/installed-package.ts';
+import { readProjectFile } from '../support/project/repository.ts';
+import { inRepository } from './programs.ts';
 
 const test = suite('the public API of other libraries');
 

@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { passInSpring, passUnderRun, planInSpring } from './spring-project.js';
+import { passInSpring, passUnderRun, planInSpring } from './spring-project.ts';
 
 const test = suite('the JVM launcher under Spring, in full');
 

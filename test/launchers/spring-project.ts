@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
-import { lacks } from '../support/project/downloads.js';
-import { packed, runProgram } from '../support/project/installed-package.js';
-import { repositoryRoot } from '../support/project/repository.js';
+import { lacks } from '../support/project/downloads.ts';
+import { packed, runProgram } from '../support/project/installed-package.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 const TIMEOUT_MS = 12 * 60_000;
 

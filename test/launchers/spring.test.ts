@@ -4,8 +4,8 @@
  * @first That takes minutes.
  */
 import { suite } from 'uvu';
-import { isInFull } from '../support/in-full.js';
-import { passInSpring } from './spring-project.js';
+import { isInFull } from '../support/in-full.ts';
+import { passInSpring } from './spring-project.ts';
 
 const test = suite('the JVM launcher under Spring');
 

@@ -11,12 +11,12 @@ import { dirname, join } from 'node:path';
 import { unzipSync, zipSync } from 'fflate';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { findProgram } from '../../bench/peers/availability.js';
-import { must } from '../../src/base/errors/assert.js';
-import { mainFile } from '../support/cli/command.js';
-import { eventually } from '../support/deadline.js';
-import { isInFull } from '../support/in-full.js';
-import { inRepository, prepareGo, prepareJava, preparePython, READ, sourceOf, writeSchemas } from './programs.js';
+import { findProgram } from '../../bench/peers/availability.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import { mainFile } from '../support/cli/command.ts';
+import { eventually } from '../support/deadline.ts';
+import { isInFull } from '../support/in-full.ts';
+import { inRepository, prepareGo, prepareJava, preparePython, READ, sourceOf, writeSchemas } from './programs.ts';
 
 type Variables = Readonly<Record<string, string>>;
 

@@ -1,7 +1,7 @@
 /** One call of a store on any engine, and what is known about its outcome afterwards. */
-import { ClusterError, type CallOptions, type ErrorCode, type MetadataStore } from '../../src/index.js';
-import type { Answer } from './history.js';
-import { modelValueOf, type MetadataCall } from './metadata-model.js';
+import { ClusterError, type CallOptions, type ErrorCode, type MetadataStore } from '../../src/index.ts';
+import type { Answer } from './history.ts';
+import { modelValueOf, type MetadataCall } from './metadata-model.ts';
 
 export type AskedStore = Pick<MetadataStore, 'propose' | 'query' | 'close'>;
 

@@ -3,7 +3,7 @@
  * that leaves out only operations that never returned. The tests compare the checkers with it, on the register in this
  * file.
  */
-import type { History, HistoryOperation, SequentialModel } from './history.js';
+import type { History, HistoryOperation, SequentialModel } from './history.ts';
 
 export type RegisterCall =
   | { readonly kind: 'read' }

@@ -6,7 +6,7 @@
  * indexes, distinguishes the two cases.
  * A refusal names no index. It is placed where the model refuses too, as early as the operations around it allow.
  */
-import { must } from '../../src/base/errors/assert.js';
+import { must } from '../../src/base/errors/assert.ts';
 import {
   describeOperation,
   type Answer,
@@ -14,7 +14,7 @@ import {
   type HistoryOperation,
   type SequentialModel,
   type Verdict,
-} from './history.js';
+} from './history.ts';
 
 /** The end of a history, from which the next history of the same cluster continues. */
 export interface Position<State> {

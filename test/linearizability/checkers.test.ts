@@ -6,17 +6,17 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { createRandom, drawFraction, drawInteger } from '../../src/base/random/random.js';
-import { runsOf } from '../support/in-full.js';
-import { executed, isLinearizable, registerModel, type RegisterCall } from './brute-force.js';
-import { checkCertificate } from './certificate.js';
-import { examine } from './examine.js';
-import type { Answer, History, HistoryOperation } from './history.js';
-import { metadataModel } from './metadata-model.js';
-import { plant } from './planted.js';
-import { checkBySearch } from './wing-gong-lowe.js';
-import { createWorkload, drawCall, firstCalls } from './workload.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { createRandom, drawFraction, drawInteger } from '../../src/base/random/random.ts';
+import { runsOf } from '../support/in-full.ts';
+import { executed, isLinearizable, registerModel, type RegisterCall } from './brute-force.ts';
+import { checkCertificate } from './certificate.ts';
+import { examine } from './examine.ts';
+import type { Answer, History, HistoryOperation } from './history.ts';
+import { metadataModel } from './metadata-model.ts';
+import { plant } from './planted.ts';
+import { checkBySearch } from './wing-gong-lowe.ts';
+import { createWorkload, drawCall, firstCalls } from './workload.ts';
 
 const test = suite('checkers of histories');
 

@@ -5,13 +5,13 @@
  * attempts are one operation.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { CallOptions } from '../../src/index.js';
-import { drawChance, drawInteger } from '../../src/base/random/random.js';
-import { eventually } from '../support/deadline.js';
-import { attempt, type AskedStore, type Attempt } from './attempt.js';
-import { describeOperation, type HistoryOperation } from './history.js';
-import { metadataModel, type MetadataCall } from './metadata-model.js';
-import { drawCall, firstCalls, learn, learnEpoch, type Workload } from './workload.js';
+import type { CallOptions } from '../../src/index.ts';
+import { drawChance, drawInteger } from '../../src/base/random/random.ts';
+import { eventually } from '../support/deadline.ts';
+import { attempt, type AskedStore, type Attempt } from './attempt.ts';
+import { describeOperation, type HistoryOperation } from './history.ts';
+import { metadataModel, type MetadataCall } from './metadata-model.ts';
+import { drawCall, firstCalls, learn, learnEpoch, type Workload } from './workload.ts';
 
 const CLIENTS = 12;
 /** Longer than an election, so that most calls outlive a fault. */

@@ -2,12 +2,12 @@
  * Stores on one prefix of a real etcd, each set up like one in a separate process. Clients use them in place of a
  * cluster's nodes. A closed store refuses calls until it is opened again.
  */
-import { must } from '../../src/base/errors/assert.js';
-import { ClusterError, connectStore, type ConnectedStore } from '../../src/index.js';
-import { eventually } from '../support/deadline.js';
-import { startRelay, type Relay } from '../support/etcd/relay.js';
-import type { AskedStore } from './attempt.js';
-import type { AskedNodes } from './clients.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { ClusterError, connectStore, type ConnectedStore } from '../../src/index.ts';
+import { eventually } from '../support/deadline.ts';
+import { startRelay, type Relay } from '../support/etcd/relay.ts';
+import type { AskedStore } from './attempt.ts';
+import type { AskedNodes } from './clients.ts';
 
 const CONTROLLER_TIMEOUT_MS = 400;
 const SNAPSHOT_ENTRIES = 300;

@@ -4,8 +4,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { etcdProgram, startEtcdCluster } from '../support/etcd/etcd-cluster.js';
-import { recordEtcdRun } from './etcd-run.js';
+import { etcdProgram, startEtcdCluster } from '../support/etcd/etcd-cluster.ts';
+import { recordEtcdRun } from './etcd-run.ts';
 
 const test = suite('reads on etcd');
 const program = etcdProgram('a history with outdated responses of etcd');

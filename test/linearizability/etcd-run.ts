@@ -2,16 +2,16 @@
  * One run on a real etcd: clients of several processes, and a nemesis that kills members of etcd, holds back its
  * responses and closes stores. At the end it makes every available check, as in a run on a cluster's threads.
  */
-import { must } from '../../src/base/errors/assert.js';
-import { createRandom, drawInteger, type Random } from '../../src/base/random/random.js';
-import { withDeadline } from '../support/deadline.js';
-import type { EtcdCluster, EtcdMember } from '../support/etcd/etcd-cluster.js';
-import { Clients } from './clients.js';
-import { EtcdProcesses, RELAYED_PROCESS } from './etcd-processes.js';
-import { examine, type Examination } from './examine.js';
-import type { HistoryOperation } from './history.js';
-import { metadataModel, type MetadataCall } from './metadata-model.js';
-import { createWorkload, visibleWrite, type Workload } from './workload.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { createRandom, drawInteger, type Random } from '../../src/base/random/random.ts';
+import { withDeadline } from '../support/deadline.ts';
+import type { EtcdCluster, EtcdMember } from '../support/etcd/etcd-cluster.ts';
+import { Clients } from './clients.ts';
+import { EtcdProcesses, RELAYED_PROCESS } from './etcd-processes.ts';
+import { examine, type Examination } from './examine.ts';
+import type { HistoryOperation } from './history.ts';
+import { metadataModel, type MetadataCall } from './metadata-model.ts';
+import { createWorkload, visibleWrite, type Workload } from './workload.ts';
 
 export interface EtcdRunOptions {
   readonly seed: number;

@@ -4,10 +4,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { rethrowPrintable } from '../support/clusters.js';
-import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../support/etcd/etcd-cluster.js';
-import { recordEtcdRun } from './etcd-run.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { rethrowPrintable } from '../support/clusters.ts';
+import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../support/etcd/etcd-cluster.ts';
+import { recordEtcdRun } from './etcd-run.ts';
 
 const OPERATIONS = 900;
 const FEW_OPERATIONS = 400;

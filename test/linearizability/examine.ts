@@ -2,10 +2,10 @@
  * All checks of a recorded history: the certificate check on the whole, the search on each key within its bounds,
  * whether the two agree, and whether both find violations that are planted into it.
  */
-import { checkCertificate, type Position } from './certificate.js';
-import type { History, SequentialModel, Verdict } from './history.js';
-import { plant, type Defect } from './planted.js';
-import { checkBySearch } from './wing-gong-lowe.js';
+import { checkCertificate, type Position } from './certificate.ts';
+import type { History, SequentialModel, Verdict } from './history.ts';
+import { plant, type Defect } from './planted.ts';
+import { checkBySearch } from './wing-gong-lowe.ts';
 
 /** Bounds of the search: concurrent calls on one key, and calls in total. */
 const MAX_CONCURRENT = 8;

@@ -1,9 +1,9 @@
 /** One seed with all its checks. The gate runs many of them, and a test runs a few. */
-import { must } from '../../src/base/errors/assert.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { examine, type Examination } from './examine.js';
-import { metadataModel } from './metadata-model.js';
-import { recordRun, type RecordedRun, type RunOptions } from './run.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { examine, type Examination } from './examine.ts';
+import { metadataModel } from './metadata-model.ts';
+import { recordRun, type RecordedRun, type RunOptions } from './run.ts';
 
 export interface ExaminedRun {
   readonly run: RecordedRun;

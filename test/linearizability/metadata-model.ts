@@ -4,11 +4,11 @@
  * start and never change, so that keys are independent.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { must } from '../../src/base/errors/assert.js';
-import type { ClusterMetadata } from '../../src/index.js';
-import { NaiveGroups, type GroupOperation } from '../metadata/groups/naive-groups.js';
-import { idOfTopic, NaiveMetadata, type AnyOperation } from '../metadata/naive-model.js';
-import type { Answer, SequentialModel } from './history.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { ClusterMetadata } from '../../src/index.ts';
+import { NaiveGroups, type GroupOperation } from '../metadata/groups/naive-groups.ts';
+import { idOfTopic, NaiveMetadata, type AnyOperation } from '../metadata/naive-model.ts';
+import type { Answer, SequentialModel } from './history.ts';
 
 export type MetadataQuery =
   | { readonly type: 'get_broker'; readonly id: number }

@@ -3,9 +3,9 @@
  * killed node returns as a new member. Killing a second one before the first votes again could lose the majority for
  * good, so without files nodes are killed only in a healthy cluster.
  */
-import type { Cluster, LinkFaults, LinkHandle, LinkStatus } from '../../src/index.js';
-import { must } from '../../src/base/errors/assert.js';
-import { drawChance, drawInteger, type Random } from '../../src/base/random/random.js';
+import type { Cluster, LinkFaults, LinkHandle, LinkStatus } from '../../src/index.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import { drawChance, drawInteger, type Random } from '../../src/base/random/random.ts';
 
 export interface Scenario {
   readonly cluster: Cluster;

@@ -2,8 +2,8 @@
  * Violations planted into a legal history of one key: the answers of a broken cluster. A checker that has never failed
  * proves nothing.
  */
-import { must } from '../../src/base/errors/assert.js';
-import type { History, HistoryOperation, SequentialModel } from './history.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { History, HistoryOperation, SequentialModel } from './history.ts';
 
 export type Defect = 'staleRead' | 'lostWrite' | 'doubledWrite' | 'lyingIndex';
 

@@ -3,16 +3,16 @@
  * available check: both checkers, equal states, and violations planted into the recorded history. The seed decides the
  * calls and the faults, while threads and time decide how they meet.
  */
-import { ClusterError, startCluster, type Cluster } from '../../src/index.js';
-import { createRandom, drawChance, drawInteger } from '../../src/base/random/random.js';
-import { must } from '../../src/base/errors/assert.js';
-import { equalState } from '../support/clusters.js';
-import { eventually, withDeadline } from '../support/deadline.js';
-import { Clients } from './clients.js';
-import { begin, faultKinds, losesLog, type ActiveFault, type FaultKind, type Scenario } from './nemesis.js';
-import { createWorkload } from './workload.js';
-import type { HistoryOperation } from './history.js';
-import type { MetadataCall } from './metadata-model.js';
+import { ClusterError, startCluster, type Cluster } from '../../src/index.ts';
+import { createRandom, drawChance, drawInteger } from '../../src/base/random/random.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import { equalState } from '../support/clusters.ts';
+import { eventually, withDeadline } from '../support/deadline.ts';
+import { Clients } from './clients.ts';
+import { begin, faultKinds, losesLog, type ActiveFault, type FaultKind, type Scenario } from './nemesis.ts';
+import { createWorkload } from './workload.ts';
+import type { HistoryOperation } from './history.ts';
+import type { MetadataCall } from './metadata-model.ts';
 
 export interface RunOptions {
   readonly seed: number;

@@ -5,13 +5,13 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { leaderAndFollowers, withCluster } from '../support/clusters.js';
-import { checkCertificate } from './certificate.js';
-import { examineSeed } from './examined-run.js';
-import type { HistoryOperation } from './history.js';
-import { metadataModel, modelValueOf, type MetadataCall } from './metadata-model.js';
-import { FAULTS_A_RUN } from './run.js';
-import { checkBySearch } from './wing-gong-lowe.js';
+import { leaderAndFollowers, withCluster } from '../support/clusters.ts';
+import { checkCertificate } from './certificate.ts';
+import { examineSeed } from './examined-run.ts';
+import type { HistoryOperation } from './history.ts';
+import { metadataModel, modelValueOf, type MetadataCall } from './metadata-model.ts';
+import { FAULTS_A_RUN } from './run.ts';
+import { checkBySearch } from './wing-gong-lowe.ts';
 
 const test = suite('linearizability with real threads');
 

@@ -4,14 +4,14 @@
  * hide a violation from it. It is exponential in the concurrency, so it searches one key at a time, with a budget of
  * steps.
  */
-import { must } from '../../src/base/errors/assert.js';
+import { must } from '../../src/base/errors/assert.ts';
 import {
   describeOperation,
   type History,
   type HistoryOperation,
   type SequentialModel,
   type Verdict,
-} from './history.js';
+} from './history.ts';
 
 /** The invocation or the return of an operation. They form a doubly linked list, from which both can be removed. */
 interface Moment<Call> {

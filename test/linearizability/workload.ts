@@ -3,10 +3,10 @@
  * other, since commuting writes would hide a lost or doubled one. Every write has a different time, which marks its
  * record.
  */
-import type { PartitionInfo } from '../../src/index.js';
-import { drawChance, drawFraction, drawInteger, type Random } from '../../src/base/random/random.js';
-import type { AnyOperation } from '../metadata/naive-model.js';
-import { OFFSETS_TOPIC, PARTITIONS, REPLICAS, type MetadataCall, type MetadataQuery } from './metadata-model.js';
+import type { PartitionInfo } from '../../src/index.ts';
+import { drawChance, drawFraction, drawInteger, type Random } from '../../src/base/random/random.ts';
+import type { AnyOperation } from '../metadata/naive-model.ts';
+import { OFFSETS_TOPIC, PARTITIONS, REPLICAS, type MetadataCall, type MetadataQuery } from './metadata-model.ts';
 
 const TOPICS = 5;
 /** Brokers from this id on hold no replicas, and are registered and unregistered during a run. */

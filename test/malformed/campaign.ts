@@ -4,8 +4,8 @@
  */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { GROUP, TARGETS, type Failure } from './inputs.js';
-import type { InputThreadData, Job, JobResult } from './input-thread.js';
+import { GROUP, TARGETS, type Failure } from './inputs.ts';
+import type { InputThreadData, Job, JobResult } from './input-thread.ts';
 
 const threadFile = new URL('./input-thread.js', import.meta.url);
 const THREADS = 2;

@@ -2,13 +2,13 @@
  * Packed entries: a batch from a leader, a batch of proposals, and the envelopes, configurations and request ids in
  * them.
  */
-import { EntryKind, packPayloads, payloadAt, type EntryRun } from '../../src/consensus/raft/entries.js';
-import type { AppendEntries, Input, Member } from '../../src/consensus/raft/messages.js';
-import { createRaft, type RaftState } from '../../src/consensus/raft/state.js';
-import { defaultRaftLimits } from '../../src/consensus/raft/limits.js';
-import { canonicalState, copyState } from '../consensus/raft/support/state-copy.js';
-import { performTurn, type TurnEffect } from '../../src/consensus/raft/turn.js';
-import { drawChance, drawInteger, type Random } from '../../src/base/random/random.js';
+import { EntryKind, packPayloads, payloadAt, type EntryRun } from '../../src/consensus/raft/entries.ts';
+import type { AppendEntries, Input, Member } from '../../src/consensus/raft/messages.ts';
+import { createRaft, type RaftState } from '../../src/consensus/raft/state.ts';
+import { defaultRaftLimits } from '../../src/consensus/raft/limits.ts';
+import { canonicalState, copyState } from '../consensus/raft/support/state-copy.ts';
+import { performTurn, type TurnEffect } from '../../src/consensus/raft/turn.ts';
+import { drawChance, drawInteger, type Random } from '../../src/base/random/random.ts';
 import {
   openUnaddressed,
   sealEnvelope,
@@ -16,17 +16,17 @@ import {
   sealUnaddressed,
   type Result,
   type Envelope,
-} from '../../src/consensus/state-machine/envelope.js';
-import { createReplicatedState, type ReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
+} from '../../src/consensus/state-machine/envelope.ts';
+import { createReplicatedState, type ReplicatedState } from '../../src/consensus/state-machine/exactly-once.ts';
 import {
   generatedRequestId,
   parseGeneratedRequestId,
   sessionOfUuid,
-} from '../../src/consensus/state-machine/request-id.js';
-import { createFilledMachine, FURTHER_OPERATIONS } from './metadata-targets.js';
-import { mutateBytes, pick } from './mutate-bytes.js';
-import { mutateJson } from './mutate-json.js';
-import { require, type Outcome, type Target } from './target.js';
+} from '../../src/consensus/state-machine/request-id.ts';
+import { createFilledMachine, FURTHER_OPERATIONS } from './metadata-targets.ts';
+import { mutateBytes, pick } from './mutate-bytes.ts';
+import { mutateJson } from './mutate-json.ts';
+import { require, type Outcome, type Target } from './target.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();

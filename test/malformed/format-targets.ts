@@ -1,10 +1,10 @@
 /** Files of other tools: YAML written by people, JSON printed by programs, and invalid files. */
-import { ClusterError, readKcatMetadata, readReassignment } from '../../src/index.js';
-import { parseKafkaTopics } from '../../src/metadata/formats/parse-kafka-topics.js';
-import { drawChance, drawInteger, type Random } from '../../src/base/random/random.js';
-import { mutateBytes, pick } from './mutate-bytes.js';
-import { mutateJson } from './mutate-json.js';
-import { outcomeOf, require, type Target } from './target.js';
+import { ClusterError, readKcatMetadata, readReassignment } from '../../src/index.ts';
+import { parseKafkaTopics } from '../../src/metadata/formats/parse-kafka-topics.ts';
+import { drawChance, drawInteger, type Random } from '../../src/base/random/random.ts';
+import { mutateBytes, pick } from './mutate-bytes.ts';
+import { mutateJson } from './mutate-json.ts';
+import { outcomeOf, require, type Target } from './target.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();

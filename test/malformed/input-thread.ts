@@ -1,7 +1,7 @@
 /** A thread that tries groups of mutated inputs, each of one kind, and records its position. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { must } from '../../src/base/errors/assert.js';
-import { InputWatch, targetOf, tryGroup, type Failure, type Tally } from './inputs.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { InputWatch, targetOf, tryGroup, type Failure, type Tally } from './inputs.ts';
 
 export interface InputThreadData {
   readonly seed: number;

@@ -4,14 +4,14 @@
  */
 import { setFlagsFromString, getHeapStatistics } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { must } from '../../src/base/errors/assert.js';
-import { createRandom } from '../../src/base/random/random.js';
-import { batches, envelopes, proposals, requestIds } from './entry-targets.js';
-import { kcatFiles, reassignmentFiles, topicFiles } from './format-targets.js';
-import { operations, queries } from './metadata-targets.js';
-import { contents, files } from './snapshot-targets.js';
-import { dataFolders, logs, marks, records } from './storage-targets.js';
-import type { Target } from './target.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { createRandom } from '../../src/base/random/random.ts';
+import { batches, envelopes, proposals, requestIds } from './entry-targets.ts';
+import { kcatFiles, reassignmentFiles, topicFiles } from './format-targets.ts';
+import { operations, queries } from './metadata-targets.ts';
+import { contents, files } from './snapshot-targets.ts';
+import { dataFolders, logs, marks, records } from './storage-targets.ts';
+import type { Target } from './target.ts';
 
 export const TARGETS: readonly Target[] = [
   operations,

@@ -8,20 +8,20 @@
  * then also close the connection where Kafka does.
  */
 import { inspect } from 'node:util';
-import { must } from '../../src/base/errors/assert.js';
-import { APIS } from '../../src/kafka/broker/apis/handlers.js';
-import { oldestInKafka } from '../../src/kafka/broker/apis/shared/old-versions.js';
-import { startCluster } from '../../src/index.js';
-import { Connection, ConnectionLost } from '../../src/kafka/client/connection.js';
-import type { Api } from '../../src/kafka/protocol/api.js';
-import { MalformedMessage } from '../../src/kafka/protocol/bytes.js';
-import { readRequest, readResponse, type Request } from '../../src/kafka/protocol/frames.js';
-import { apiVersions } from '../../src/kafka/protocol/schemas/cluster.js';
-import { topicIdOf } from '../../src/metadata/topic-id.js';
-import { createRandom, drawFraction } from '../../src/base/random/random.js';
-import type { FuzzReport } from './kafka-campaign.js';
-import { RequestGenerator } from './kafka-requests.js';
-import { pick } from './mutate-bytes.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { APIS } from '../../src/kafka/broker/apis/handlers.ts';
+import { oldestInKafka } from '../../src/kafka/broker/apis/shared/old-versions.ts';
+import { startCluster } from '../../src/index.ts';
+import { Connection, ConnectionLost } from '../../src/kafka/client/connection.ts';
+import type { Api } from '../../src/kafka/protocol/api.ts';
+import { MalformedMessage } from '../../src/kafka/protocol/bytes.ts';
+import { readRequest, readResponse, type Request } from '../../src/kafka/protocol/frames.ts';
+import { apiVersions } from '../../src/kafka/protocol/schemas/cluster.ts';
+import { topicIdOf } from '../../src/metadata/topic-id.ts';
+import { createRandom, drawFraction } from '../../src/base/random/random.ts';
+import type { FuzzReport } from './kafka-campaign.ts';
+import { RequestGenerator } from './kafka-requests.ts';
+import { pick } from './mutate-bytes.ts';
 
 /** A request may ask the broker to wait for days. It is decoded, but not sent. */
 const WAITS = ['maxWaitMs', 'sessionTimeoutMs'];

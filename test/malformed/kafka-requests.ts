@@ -2,14 +2,14 @@
  * Generates Kafka requests from the tables of their fields: plausible ones, ones with extreme values, and huge ones.
  */
 import { gzipSync } from 'node:zlib';
-import type { Api } from '../../src/kafka/protocol/api.js';
-import { NO_UUID, type Field, type Fields, type ScalarType } from '../../src/kafka/protocol/fields.js';
-import { writeRequest } from '../../src/kafka/protocol/frames.js';
-import { HEADER_BYTES, rewriteBatch } from '../../src/kafka/protocol/record-batch.js';
-import { batchOf } from '../../src/kafka/protocol/records.js';
-import { MAX_REQUEST_ENTRIES, MAX_REQUEST_ITEMS } from '../../src/kafka/protocol/request-limits.js';
-import { createRandom, drawChance, drawInteger, type Random } from '../../src/base/random/random.js';
-import { mutateBytes, pick } from './mutate-bytes.js';
+import type { Api } from '../../src/kafka/protocol/api.ts';
+import { NO_UUID, type Field, type Fields, type ScalarType } from '../../src/kafka/protocol/fields.ts';
+import { writeRequest } from '../../src/kafka/protocol/frames.ts';
+import { HEADER_BYTES, rewriteBatch } from '../../src/kafka/protocol/record-batch.ts';
+import { batchOf } from '../../src/kafka/protocol/records.ts';
+import { MAX_REQUEST_ENTRIES, MAX_REQUEST_ITEMS } from '../../src/kafka/protocol/request-limits.ts';
+import { createRandom, drawChance, drawInteger, type Random } from '../../src/base/random/random.ts';
+import { mutateBytes, pick } from './mutate-bytes.ts';
 
 const EXTREMES: Readonly<Record<ScalarType, readonly unknown[]>> = {
   bool: [false, true],

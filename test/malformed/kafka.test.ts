@@ -4,8 +4,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isInFull } from '../support/in-full.js';
-import { fuzzBroker } from './kafka-campaign.js';
+import { isInFull } from '../support/in-full.ts';
+import { fuzzBroker } from './kafka-campaign.ts';
 
 const test = suite('generated Kafka requests');
 

@@ -4,10 +4,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createRandom } from '../../src/base/random/random.js';
-import { GROUP, InputWatch, TARGETS, targetOf, tryGroup } from './inputs.js';
-import { mutateJson } from './mutate-json.js';
-import { BrokenRule, type Target } from './target.js';
+import { createRandom } from '../../src/base/random/random.ts';
+import { GROUP, InputWatch, TARGETS, targetOf, tryGroup } from './inputs.ts';
+import { mutateJson } from './mutate-json.ts';
+import { BrokenRule, type Target } from './target.ts';
 
 const test = suite('malformed input');
 const GROUPS = 2;

@@ -1,12 +1,12 @@
 /** Operations and queries as JSON in UTF-8. Any client may send them, and each must get an answer. */
-import { createMetadataMachine, type MetadataMachine } from '../../src/metadata/metadata-state-machine.js';
-import { decodeOperation } from '../../src/metadata/operation-codec.js';
-import { refuseMalformed } from '../../src/metadata/apply.js';
-import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
-import { findViolations } from '../metadata/violations.js';
-import { mutateJson } from './mutate-json.js';
-import { pick } from './mutate-bytes.js';
-import { require, type Target } from './target.js';
+import { createMetadataMachine, type MetadataMachine } from '../../src/metadata/metadata-state-machine.ts';
+import { decodeOperation } from '../../src/metadata/operation-codec.ts';
+import { refuseMalformed } from '../../src/metadata/apply.ts';
+import { joinBytes } from '../../src/consensus/state-machine/canonical-json.ts';
+import { findViolations } from '../metadata/violations.ts';
+import { mutateJson } from './mutate-json.ts';
+import { pick } from './mutate-bytes.ts';
+import { require, type Target } from './target.ts';
 
 const encoder = new TextEncoder();
 

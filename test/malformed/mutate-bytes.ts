@@ -2,8 +2,8 @@
  * Bytes as a faulty transmission may leave them: flipped bits, bytes cut off, added or spliced, numbers set to
  * extremes, and invalid text.
  */
-import { must } from '../../src/base/errors/assert.js';
-import { drawChance, drawInteger, type Random } from '../../src/base/random/random.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { drawChance, drawInteger, type Random } from '../../src/base/random/random.ts';
 
 /** Applies one to three mutations. `other` contains valid bytes of the same kind to splice with. */
 export function mutateBytes(random: Random, bytes: Uint8Array, other: Uint8Array): Uint8Array {

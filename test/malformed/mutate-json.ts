@@ -2,8 +2,8 @@
  * JSON with wrong content: values of other types, members that are missing, renamed or duplicated, numbers that do not
  * fit into a double, and very deep nesting. `mutateBytes` adds text that is not JSON.
  */
-import { drawChance, drawInteger, type Random } from '../../src/base/random/random.js';
-import { mutateBytes, pick } from './mutate-bytes.js';
+import { drawChance, drawInteger, type Random } from '../../src/base/random/random.ts';
+import { mutateBytes, pick } from './mutate-bytes.ts';
 
 const encoder = new TextEncoder();
 

@@ -3,7 +3,7 @@
  * with exit code 1 if a rule did not hold. The whole group is tried first, since the usual time of its inputs decides
  * which one is slow.
  */
-import { GROUP, InputWatch, targetOf, tryGroup } from './inputs.js';
+import { GROUP, InputWatch, targetOf, tryGroup } from './inputs.ts';
 
 const [kind = '', seed = '1', number = '0'] = process.argv.slice(2);
 const target = targetOf(kind);

@@ -1,21 +1,21 @@
 /** Snapshots: as files with a checksum for each block, and as content, which a node may also receive in chunks. */
-import { ClusterError } from '../../src/base/errors/errors.js';
-import type { SnapshotDescription } from '../../src/consensus/raft/messages.js';
-import { packPayloads } from '../../src/consensus/raft/entries.js';
-import { drawChance, drawInteger, type Random } from '../../src/base/random/random.js';
-import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
-import { createReplicatedState, type ReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
-import { checksum } from '../../src/consensus/storage/checksum.js';
-import { openFileSnapshots } from '../../src/consensus/storage/file-snapshots.js';
-import { createSnapshotWriter, snapshotPath, verifiedSnapshot } from '../../src/consensus/storage/snapshot-files.js';
-import { identity } from '../consensus/storage/support/logs.js';
-import { createMemoryDisk } from '../consensus/storage/support/memory-disk.js';
-import { findViolations } from '../metadata/violations.js';
-import { CONFIGURATION, ENVELOPES } from './entry-targets.js';
-import { createFilledMachine } from './metadata-targets.js';
-import { mutateBytes, pick } from './mutate-bytes.js';
-import { mutateJson } from './mutate-json.js';
-import { outcomeOf, require, type Outcome, type Target } from './target.js';
+import { ClusterError } from '../../src/base/errors/errors.ts';
+import type { SnapshotDescription } from '../../src/consensus/raft/messages.ts';
+import { packPayloads } from '../../src/consensus/raft/entries.ts';
+import { drawChance, drawInteger, type Random } from '../../src/base/random/random.ts';
+import { joinBytes } from '../../src/consensus/state-machine/canonical-json.ts';
+import { createReplicatedState, type ReplicatedState } from '../../src/consensus/state-machine/exactly-once.ts';
+import { checksum } from '../../src/consensus/storage/checksum.ts';
+import { openFileSnapshots } from '../../src/consensus/storage/file-snapshots.ts';
+import { createSnapshotWriter, snapshotPath, verifiedSnapshot } from '../../src/consensus/storage/snapshot-files.ts';
+import { identity } from '../consensus/storage/support/logs.ts';
+import { createMemoryDisk } from '../consensus/storage/support/memory-disk.ts';
+import { findViolations } from '../metadata/violations.ts';
+import { CONFIGURATION, ENVELOPES } from './entry-targets.ts';
+import { createFilledMachine } from './metadata-targets.ts';
+import { mutateBytes, pick } from './mutate-bytes.ts';
+import { mutateJson } from './mutate-json.ts';
+import { outcomeOf, require, type Outcome, type Target } from './target.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();

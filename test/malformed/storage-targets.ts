@@ -2,21 +2,21 @@
  * Files of a node: log records, segments, the synced mark, `cluster.json`, `identity.json`. A share of each gets new
  * checksums after the mutation, since otherwise no mutation would reach the code after the checksum test.
  */
-import { ClusterError } from '../../src/base/errors/errors.js';
-import { readSurvivingLog } from '../../src/offline/surviving-log.js';
-import { createRaft } from '../../src/consensus/raft/state.js';
-import { defaultRaftLimits } from '../../src/consensus/raft/limits.js';
-import { payloadAt } from '../../src/consensus/raft/entries.js';
-import { drawChance, drawInteger, type Random } from '../../src/base/random/random.js';
-import { checksum, identitySeed } from '../../src/consensus/storage/checksum.js';
+import { ClusterError } from '../../src/base/errors/errors.ts';
+import { readSurvivingLog } from '../../src/offline/surviving-log.ts';
+import { createRaft } from '../../src/consensus/raft/state.ts';
+import { defaultRaftLimits } from '../../src/consensus/raft/limits.ts';
+import { payloadAt } from '../../src/consensus/raft/entries.ts';
+import { drawChance, drawInteger, type Random } from '../../src/base/random/random.ts';
+import { checksum, identitySeed } from '../../src/consensus/storage/checksum.ts';
 import {
   readClusterFile,
   readIdentity,
   refuseOrphans,
   takeNewFolders,
-} from '../../src/consensus/storage/data-folder.js';
-import { writeJsonFile } from '../../src/consensus/storage/json-file.js';
-import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../src/consensus/storage/log-files.js';
+} from '../../src/consensus/storage/data-folder.ts';
+import { writeJsonFile } from '../../src/consensus/storage/json-file.ts';
+import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../src/consensus/storage/log-files.ts';
 import {
   decodeHead,
   decodeRecord,
@@ -24,14 +24,14 @@ import {
   nextMagic,
   RECORD_HEAD_BYTES,
   sealRecord,
-} from '../../src/consensus/storage/log-record.js';
-import { SEGMENT_HEADER_BYTES } from '../../src/consensus/storage/log-segment.js';
-import { readSyncedMark } from '../../src/consensus/storage/synced-mark.js';
-import { createMemoryDisk, type MemoryDisk } from '../consensus/storage/support/memory-disk.js';
-import { identity, persistOf, run, snapshotAt } from '../consensus/storage/support/logs.js';
-import { mutateBytes, pick } from './mutate-bytes.js';
-import { mutateJson, mutateValue } from './mutate-json.js';
-import { outcomeOf, require, type Outcome, type Target } from './target.js';
+} from '../../src/consensus/storage/log-record.ts';
+import { SEGMENT_HEADER_BYTES } from '../../src/consensus/storage/log-segment.ts';
+import { readSyncedMark } from '../../src/consensus/storage/synced-mark.ts';
+import { createMemoryDisk, type MemoryDisk } from '../consensus/storage/support/memory-disk.ts';
+import { identity, persistOf, run, snapshotAt } from '../consensus/storage/support/logs.ts';
+import { mutateBytes, pick } from './mutate-bytes.ts';
+import { mutateJson, mutateValue } from './mutate-json.ts';
+import { outcomeOf, require, type Outcome, type Target } from './target.ts';
 
 const FOLDER = '/node-1';
 const seed = identitySeed(identity);

@@ -2,7 +2,7 @@
  * The interface of code that receives bytes from outside, with the rules that must hold for any bytes. Types, and the
  * error for a broken rule.
  */
-import type { Random } from '../../src/base/random/random.js';
+import type { Random } from '../../src/base/random/random.ts';
 
 /** 'refused' means a documented refusal: a typed error, or a result that says so. */
 export type Outcome = 'accepted' | 'refused';

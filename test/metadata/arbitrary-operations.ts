@@ -1,7 +1,7 @@
 /** Operations over a handful of brokers and topics, so that they affect each other. About half of them break a rule. */
 import * as fc from 'fast-check';
-import { SETTING_NAMES } from './naive-configs.js';
-import type { AnyOperation } from './naive-model.js';
+import { SETTING_NAMES } from './naive-configs.ts';
+import type { AnyOperation } from './naive-model.ts';
 
 const brokerId = fc.oneof(
   { weight: 30, arbitrary: fc.integer({ min: 1, max: 5 }) },

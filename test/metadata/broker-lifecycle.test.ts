@@ -3,9 +3,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { BrokerInfo, BrokerStatus } from '../../src/metadata/model.js';
-import type { MetadataTester } from './metadata-tester.js';
-import { createTester, TIME } from './metadata-tester.js';
+import type { BrokerInfo, BrokerStatus } from '../../src/metadata/model.ts';
+import type { MetadataTester } from './metadata-tester.ts';
+import { createTester, TIME } from './metadata-tester.ts';
 
 const test = suite('metadata: broker lifecycle');
 

@@ -1,9 +1,9 @@
 /** The effect of a broker's status on its partitions: fenced, drained and returned. Other partitions do not change. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { BrokerStatus, PartitionInfo } from '../../src/metadata/model.js';
-import type { MetadataTester } from './metadata-tester.js';
-import { createTester, TIME } from './metadata-tester.js';
+import type { BrokerStatus, PartitionInfo } from '../../src/metadata/model.ts';
+import type { MetadataTester } from './metadata-tester.ts';
+import { createTester, TIME } from './metadata-tester.ts';
 
 const test = suite('metadata: broker status');
 

@@ -1,13 +1,13 @@
 /** Registering, updating and unregistering brokers: which requests are accepted, and their effect. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import type { OperationResult } from '../../src/metadata/operation-result.js';
-import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
-import type { BrokerInfo } from '../../src/metadata/model.js';
-import { isAlive } from '../../src/metadata/model.js';
-import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
-import { createTester, encodeJson, TIME } from './metadata-tester.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { OperationResult } from '../../src/metadata/operation-result.ts';
+import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.ts';
+import type { BrokerInfo } from '../../src/metadata/model.ts';
+import { isAlive } from '../../src/metadata/model.ts';
+import { joinBytes } from '../../src/consensus/state-machine/canonical-json.ts';
+import { createTester, encodeJson, TIME } from './metadata-tester.ts';
 
 const test = suite('metadata: brokers');
 

@@ -4,16 +4,16 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { findBroker, findPartition, findTopic } from '../../src/metadata/image.js';
-import type { Image } from '../../src/metadata/image.js';
-import type { MetadataEvent } from '../../src/metadata/metadata-change.js';
-import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
-import type { ClusterMetadata } from '../../src/metadata/model.js';
-import { canonicalJson, joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
-import { anyHistory } from './arbitrary-operations.js';
-import type { MetadataTester } from './metadata-tester.js';
-import { createTester, encodeJson } from './metadata-tester.js';
-import { runsOf } from '../support/in-full.js';
+import { findBroker, findPartition, findTopic } from '../../src/metadata/image.ts';
+import type { Image } from '../../src/metadata/image.ts';
+import type { MetadataEvent } from '../../src/metadata/metadata-change.ts';
+import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.ts';
+import type { ClusterMetadata } from '../../src/metadata/model.ts';
+import { canonicalJson, joinBytes } from '../../src/consensus/state-machine/canonical-json.ts';
+import { anyHistory } from './arbitrary-operations.ts';
+import type { MetadataTester } from './metadata-tester.ts';
+import { createTester, encodeJson } from './metadata-tester.ts';
+import { runsOf } from '../support/in-full.ts';
 
 const test = suite('metadata: changes');
 

@@ -1,16 +1,16 @@
 /** The settings of brokers on which operations and the controller depend. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
-import { balanceLeaders } from '../../src/metadata/controller/elections.js';
-import { GroupTimers } from '../../src/metadata/controller/group-timers.js';
-import { TransactionExpiry } from '../../src/metadata/controller/transaction-expiry.js';
-import { bytesToText } from '../../src/metadata/groups/bytes-as-text.js';
-import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
-import { refuseMalformed } from '../../src/metadata/apply.js';
-import { clusterSetting } from '../../src/metadata/settings/cluster-settings.js';
-import { createGroupTester, GROUP } from './groups/group-tester.js';
-import { createTester, TIME, type MetadataTester } from './metadata-tester.js';
+import { joinBytes } from '../../src/consensus/state-machine/canonical-json.ts';
+import { balanceLeaders } from '../../src/metadata/controller/elections.ts';
+import { GroupTimers } from '../../src/metadata/controller/group-timers.ts';
+import { TransactionExpiry } from '../../src/metadata/controller/transaction-expiry.ts';
+import { bytesToText } from '../../src/metadata/groups/bytes-as-text.ts';
+import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.ts';
+import { refuseMalformed } from '../../src/metadata/apply.ts';
+import { clusterSetting } from '../../src/metadata/settings/cluster-settings.ts';
+import { createGroupTester, GROUP } from './groups/group-tester.ts';
+import { createTester, TIME, type MetadataTester } from './metadata-tester.ts';
 
 const HOUR_MS = 3_600_000;
 const UNCLEAN = 'unclean.leader.election.enable';

@@ -1,11 +1,11 @@
 /** Several topics in one operation: a result or an error for each, errors of the whole request, and limits. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ErrorValue } from '../../src/base/errors/errors.js';
-import type { NewTopic, TopicInfo } from '../../src/metadata/model.js';
-import type { CreateTopics } from '../../src/metadata/operations.js';
-import type { MetadataTester } from './metadata-tester.js';
-import { createTester, TIME } from './metadata-tester.js';
+import type { ErrorValue } from '../../src/base/errors/errors.ts';
+import type { NewTopic, TopicInfo } from '../../src/metadata/model.ts';
+import type { CreateTopics } from '../../src/metadata/operations.ts';
+import type { MetadataTester } from './metadata-tester.ts';
+import { createTester, TIME } from './metadata-tester.ts';
 
 const test = suite('metadata: several topics');
 

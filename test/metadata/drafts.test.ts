@@ -1,10 +1,10 @@
 /** A follower keeps one draft through many batches, and a leader makes an image after each. Both must agree. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { MAX_TRANSACTIONS } from '../../src/metadata/limits.js';
-import type { MetadataMachine } from '../../src/metadata/metadata-state-machine.js';
-import { encodeJson } from './metadata-tester.js';
-import { createNewestMachine } from './newest-machine.js';
+import { MAX_TRANSACTIONS } from '../../src/metadata/limits.ts';
+import type { MetadataMachine } from '../../src/metadata/metadata-state-machine.ts';
+import { encodeJson } from './metadata-tester.ts';
+import { createNewestMachine } from './newest-machine.ts';
 
 type Operation = readonly [type: string, data: object];
 

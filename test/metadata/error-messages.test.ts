@@ -2,15 +2,15 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packPayloads } from '../../src/consensus/raft/entries.js';
-import { sealRules } from '../../src/consensus/state-machine/envelope.js';
-import { createReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
-import { refuseMalformed } from '../../src/metadata/apply.js';
-import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
-import { NEWEST_RULES } from '../../src/base/versions/rules.js';
-import { BOOTSTRAP, opening, seal } from '../consensus/state-machine/replicated-tester.js';
-import { anyHistory } from './arbitrary-operations.js';
-import { createTester } from './metadata-tester.js';
+import { packPayloads } from '../../src/consensus/raft/entries.ts';
+import { sealRules } from '../../src/consensus/state-machine/envelope.ts';
+import { createReplicatedState } from '../../src/consensus/state-machine/exactly-once.ts';
+import { refuseMalformed } from '../../src/metadata/apply.ts';
+import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.ts';
+import { NEWEST_RULES } from '../../src/base/versions/rules.ts';
+import { BOOTSTRAP, opening, seal } from '../consensus/state-machine/replicated-tester.ts';
+import { anyHistory } from './arbitrary-operations.ts';
+import { createTester } from './metadata-tester.ts';
 
 const test = suite('metadata: error messages');
 

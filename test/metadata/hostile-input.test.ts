@@ -4,10 +4,10 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
-import { createMetadataMachine, createMetadataStateMachine } from '../../src/metadata/metadata-state-machine.js';
-import { createTester, encodeJson, TIME } from './metadata-tester.js';
-import { runsOf } from '../support/in-full.js';
+import { joinBytes } from '../../src/consensus/state-machine/canonical-json.ts';
+import { createMetadataMachine, createMetadataStateMachine } from '../../src/metadata/metadata-state-machine.ts';
+import { createTester, encodeJson, TIME } from './metadata-tester.ts';
+import { runsOf } from '../support/in-full.ts';
 
 const test = suite('metadata: hostile input');
 

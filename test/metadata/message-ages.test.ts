@@ -1,10 +1,10 @@
 /** The marks of `cluster.age()` stay small. `upgrade/broker-folder.test.ts` has those of older rules. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { messageAgedMs, withMessageMark, type MessageAges } from '../../src/metadata/message-ages.js';
-import { MAX_SETTING_LENGTH } from '../../src/metadata/limits.js';
-import { sizeOfChange } from '../../src/metadata/watching/kept-change.js';
-import { createTester } from './metadata-tester.js';
+import { messageAgedMs, withMessageMark, type MessageAges } from '../../src/metadata/message-ages.ts';
+import { MAX_SETTING_LENGTH } from '../../src/metadata/limits.ts';
+import { sizeOfChange } from '../../src/metadata/watching/kept-change.ts';
+import { createTester } from './metadata-tester.ts';
 
 const test = suite('the ages of messages');
 

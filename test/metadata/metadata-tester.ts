@@ -3,13 +3,13 @@
  * folder.
  */
 import * as assert from 'uvu/assert';
-import type { OperationResult } from '../../src/metadata/operation-result.js';
-import type { MetadataMachine } from '../../src/metadata/metadata-state-machine.js';
-import type { OperationData, OperationType } from '../../src/metadata/operations.js';
-import { NotYet } from '../../src/consensus/state-machine/state-machine.js';
-import { createNewestMachine } from './newest-machine.js';
-import type { QueryMembers, QueryType, QueryValue } from '../../src/metadata/queries/queries.js';
-import { findViolations } from './violations.js';
+import type { OperationResult } from '../../src/metadata/operation-result.ts';
+import type { MetadataMachine } from '../../src/metadata/metadata-state-machine.ts';
+import type { OperationData, OperationType } from '../../src/metadata/operations.ts';
+import { NotYet } from '../../src/consensus/state-machine/state-machine.ts';
+import { createNewestMachine } from './newest-machine.ts';
+import type { QueryMembers, QueryType, QueryValue } from '../../src/metadata/queries/queries.ts';
+import { findViolations } from './violations.ts';
 
 const encoder = new TextEncoder();
 

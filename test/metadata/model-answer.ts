@@ -1,7 +1,7 @@
 /** Answers of the state machine in the form of the naive model, which has only the codes of errors. */
-import type { ErrorValue } from '../../src/base/errors/errors.js';
-import type { OperationResult } from '../../src/metadata/operation-result.js';
-import type { NaiveAnswer } from './naive-model.js';
+import type { ErrorValue } from '../../src/base/errors/errors.ts';
+import type { OperationResult } from '../../src/metadata/operation-result.ts';
+import type { NaiveAnswer } from './naive-model.ts';
 
 export function modelAnswerOf(answer: OperationResult): NaiveAnswer {
   if ('error' in answer) return { code: answer.error.code };

@@ -6,14 +6,14 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { canonicalJson, joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
-import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
-import { anyHistory, OPERATION_TYPES } from './arbitrary-operations.js';
-import { createTester, encodeJson } from './metadata-tester.js';
-import { codesIn, modelAnswerOf } from './model-answer.js';
-import type { AnyOperation } from './naive-model.js';
-import { NaiveMetadata } from './naive-model.js';
-import { placedIn } from './placement/defects.js';
+import { canonicalJson, joinBytes } from '../../src/consensus/state-machine/canonical-json.ts';
+import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.ts';
+import { anyHistory, OPERATION_TYPES } from './arbitrary-operations.ts';
+import { createTester, encodeJson } from './metadata-tester.ts';
+import { codesIn, modelAnswerOf } from './model-answer.ts';
+import type { AnyOperation } from './naive-model.ts';
+import { NaiveMetadata } from './naive-model.ts';
+import { placedIn } from './placement/defects.ts';
 
 const test = suite('metadata: model');
 

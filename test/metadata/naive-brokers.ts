@@ -2,9 +2,9 @@
  * The rules for brokers, as plainly as possible, on the one object of `naive-model.ts`. It shares only types with
  * `src/metadata`.
  */
-import type { BrokerInfo, BrokerStatus, ClusterMetadata } from '../../src/metadata/model.js';
-import type { OperationData } from '../../src/metadata/operations.js';
-import { isId, require } from './refusal.js';
+import type { BrokerInfo, BrokerStatus, ClusterMetadata } from '../../src/metadata/model.ts';
+import type { OperationData } from '../../src/metadata/operations.ts';
+import { isId, require } from './refusal.ts';
 
 /** Called after the broker has its new status. */
 type StatusChanged = (id: number, before: BrokerStatus, renewed?: 'with its logs' | 'without') => void;

@@ -2,8 +2,8 @@
  * Topic settings once more, as plainly as possible: only those that `arbitrary-operations.ts` draws, as one map of
  * texts by Kafka's names. It shares only types with `src/metadata`.
  */
-import type { ConfigChange, TopicConfig } from '../../src/metadata/model.js';
-import { require } from './refusal.js';
+import type { ConfigChange, TopicConfig } from '../../src/metadata/model.ts';
+import { require } from './refusal.ts';
 
 export const USUAL_CONFIG: TopicConfig = {
   retentionMs: 604800000,

@@ -2,9 +2,9 @@
  * How the control plane changes partitions, as plainly as possible: the rules of Kafka's controller on the one object
  * of `naive-model.ts`. It shares only types with `src/metadata`.
  */
-import type { BrokerStatus, ClusterMetadata, PartitionInfo, TopicConfig, TopicInfo } from '../../src/metadata/model.js';
-import type { OperationData } from '../../src/metadata/operations.js';
-import { require } from './refusal.js';
+import type { BrokerStatus, ClusterMetadata, PartitionInfo, TopicConfig, TopicInfo } from '../../src/metadata/model.ts';
+import type { OperationData } from '../../src/metadata/operations.ts';
+import { require } from './refusal.ts';
 
 type Place = Pick<PartitionInfo, 'topic' | 'partition'>;
 type Kind = OperationData['elect_leaders']['kind'];

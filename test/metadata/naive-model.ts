@@ -3,18 +3,18 @@
  * restored when a rule is broken. It shares only types with `src/metadata`. For placements that balance the load, it
  * takes the replica lists of the state machine, if the rules allow them.
  */
-import type { GroupOperationData } from '../../src/metadata/groups/operations.js';
-import type { ClusterMetadata, PartitionInfo, TopicConfig, TopicInfo } from '../../src/metadata/model.js';
-import type { OperationData, OperationType } from '../../src/metadata/operations.js';
-import { makeTopicId } from '../../src/metadata/topic-id.js';
-import { canonicalJson } from '../../src/consensus/state-machine/canonical-json.js';
-import { NaiveBrokers } from './naive-brokers.js';
-import { alteredConfig, mergedConfig, requireSoundConfig, USUAL_CONFIG } from './naive-configs.js';
-import { endReassignment, NaiveControlPlane, stamped } from './naive-control-plane.js';
-import type { WantedPlacement } from './naive-placement.js';
-import { placedLists } from './naive-placement.js';
-import { emptyState, restoreState } from './naive-state.js';
-import { isId, Refusal, require, requireShape, requireSound } from './refusal.js';
+import type { GroupOperationData } from '../../src/metadata/groups/operations.ts';
+import type { ClusterMetadata, PartitionInfo, TopicConfig, TopicInfo } from '../../src/metadata/model.ts';
+import type { OperationData, OperationType } from '../../src/metadata/operations.ts';
+import { makeTopicId } from '../../src/metadata/topic-id.ts';
+import { canonicalJson } from '../../src/consensus/state-machine/canonical-json.ts';
+import { NaiveBrokers } from './naive-brokers.ts';
+import { alteredConfig, mergedConfig, requireSoundConfig, USUAL_CONFIG } from './naive-configs.ts';
+import { endReassignment, NaiveControlPlane, stamped } from './naive-control-plane.ts';
+import type { WantedPlacement } from './naive-placement.ts';
+import { placedLists } from './naive-placement.ts';
+import { emptyState, restoreState } from './naive-state.ts';
+import { isId, Refusal, require, requireShape, requireSound } from './refusal.ts';
 
 /** Groups have a model of their own, in `groups/`. */
 type ModelledType = Exclude<OperationType, keyof GroupOperationData>;

@@ -2,10 +2,10 @@
  * The placement of replicas in the naive model: round-robin where the strategy asks for it. For other strategies, it
  * takes the lists of the state machine, if the rules allow them.
  */
-import type { BrokerInfo } from '../../src/metadata/model.js';
-import type { OperationData } from '../../src/metadata/operations.js';
-import { defectOf } from './placement/defects.js';
-import { require } from './refusal.js';
+import type { BrokerInfo } from '../../src/metadata/model.ts';
+import type { OperationData } from '../../src/metadata/operations.ts';
+import { defectOf } from './placement/defects.ts';
+import { require } from './refusal.ts';
 
 /** `partitions` counts the new ones, which follow those that the topic has. */
 export type WantedPlacement = Pick<

@@ -1,5 +1,5 @@
 /** The one object of `naive-model.ts`: its initial state, and how it is restored when a rule is broken. */
-import type { BrokerInfo, ClusterMetadata, PartitionInfo, TopicInfo } from '../../src/metadata/model.js';
+import type { BrokerInfo, ClusterMetadata, PartitionInfo, TopicInfo } from '../../src/metadata/model.ts';
 
 /** The maps accept names like `__proto__`. */
 export function emptyState(): ClusterMetadata {

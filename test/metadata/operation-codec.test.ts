@@ -1,13 +1,13 @@
 /** An operation has two encodings with the same meaning: a short list, or an object where a list cannot hold it. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Date } from '../../src/base/time/real-time.js';
-import { encodeOperation } from '../../src/metadata/store/encode-operation.js';
-import type { EncodedCommand } from '../../src/consensus/client/write.js';
-import { decodeOperation, operationToText, type PlainOperation } from '../../src/metadata/operation-codec.js';
-import { refuseMalformed } from '../../src/metadata/apply.js';
-import { createRandom } from '../../src/base/random/random.js';
-import { createTester, encodeJson, TIME } from './metadata-tester.js';
+import { Date } from '../../src/base/time/real-time.ts';
+import { encodeOperation } from '../../src/metadata/store/encode-operation.ts';
+import type { EncodedCommand } from '../../src/consensus/client/write.ts';
+import { decodeOperation, operationToText, type PlainOperation } from '../../src/metadata/operation-codec.ts';
+import { refuseMalformed } from '../../src/metadata/apply.ts';
+import { createRandom } from '../../src/base/random/random.ts';
+import { createTester, encodeJson, TIME } from './metadata-tester.ts';
 
 const encoder = new TextEncoder();
 const random = createRandom(1);

@@ -1,10 +1,10 @@
 /** Each operation exists from its version of the rules on, and released versions keep their results. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
-import { OPERATION_TYPES } from '../../src/metadata/apply.js';
-import { NEWEST_RULES } from '../../src/base/versions/rules.js';
-import { createTester, TIME } from './metadata-tester.js';
+import { joinBytes } from '../../src/consensus/state-machine/canonical-json.ts';
+import { OPERATION_TYPES } from '../../src/metadata/apply.ts';
+import { NEWEST_RULES } from '../../src/base/versions/rules.ts';
+import { createTester, TIME } from './metadata-tester.ts';
 
 const test = suite('metadata: operations and rules');
 

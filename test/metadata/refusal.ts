@@ -1,6 +1,6 @@
 /** How the naive model refuses operations, and for which partitions. */
-import type { PartitionInfo } from '../../src/metadata/model.js';
-import type { OperationData } from '../../src/metadata/operations.js';
+import type { PartitionInfo } from '../../src/metadata/model.ts';
+import type { OperationData } from '../../src/metadata/operations.ts';
 
 export class Refusal extends Error {}
 

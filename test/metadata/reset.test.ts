@@ -1,8 +1,8 @@
 /** The operation that empties the metadata. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
-import { createTester, encodeJson } from './metadata-tester.js';
+import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.ts';
+import { createTester, encodeJson } from './metadata-tester.ts';
 
 const test = suite('reset of the metadata');
 

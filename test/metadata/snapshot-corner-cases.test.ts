@@ -4,19 +4,19 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { MAX_AGE_MS, MAX_MARKS } from '../../src/metadata/ages.js';
+import { MAX_AGE_MS, MAX_MARKS } from '../../src/metadata/ages.ts';
 import {
   MAX_GENERATION,
   MAX_PARTITIONS_PER_TOPIC,
   MAX_REPLICATION_FACTOR,
   MAX_REQUESTED_EPOCH,
-} from '../../src/metadata/limits.js';
-import { createMetadataMachine, type MetadataMachine } from '../../src/metadata/metadata-state-machine.js';
-import type { OperationType } from '../../src/metadata/operations.js';
-import { makeTopicId } from '../../src/metadata/topic-id.js';
-import { RULES } from '../../src/base/versions/rules.js';
-import { encodeJson, TIME } from './metadata-tester.js';
-import { createNewestMachine } from './newest-machine.js';
+} from '../../src/metadata/limits.ts';
+import { createMetadataMachine, type MetadataMachine } from '../../src/metadata/metadata-state-machine.ts';
+import type { OperationType } from '../../src/metadata/operations.ts';
+import { makeTopicId } from '../../src/metadata/topic-id.ts';
+import { RULES } from '../../src/base/versions/rules.ts';
+import { encodeJson, TIME } from './metadata-tester.ts';
+import { createNewestMachine } from './newest-machine.ts';
 
 const test = suite('snapshots of unusual states');
 

@@ -3,12 +3,12 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { NEWEST_RULES } from '../../src/base/versions/rules.js';
-import { createMetadataMachine, createMetadataStateMachine } from '../../src/metadata/metadata-state-machine.js';
-import type { OperationData, OperationType } from '../../src/metadata/operations.js';
-import { canonicalJson, joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
-import type { MetadataTester } from './metadata-tester.js';
-import { createTester, encodeJson } from './metadata-tester.js';
+import { NEWEST_RULES } from '../../src/base/versions/rules.ts';
+import { createMetadataMachine, createMetadataStateMachine } from '../../src/metadata/metadata-state-machine.ts';
+import type { OperationData, OperationType } from '../../src/metadata/operations.ts';
+import { canonicalJson, joinBytes } from '../../src/consensus/state-machine/canonical-json.ts';
+import type { MetadataTester } from './metadata-tester.ts';
+import { createTester, encodeJson } from './metadata-tester.ts';
 
 const test = suite('metadata: snapshots');
 

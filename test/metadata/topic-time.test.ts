@@ -1,7 +1,7 @@
 /** A topic's `modifiedAt` is the version of its record. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createTester, TIME } from './metadata-tester.js';
+import { createTester, TIME } from './metadata-tester.ts';
 
 const test = suite('metadata: the modification time of a topic');
 

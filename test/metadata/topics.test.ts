@@ -1,10 +1,10 @@
 /** Topics: names, malformed requests, placement, settings, deletion. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { NewTopic, TopicConfig, TopicInfo } from '../../src/metadata/model.js';
-import { defaultTopicConfig } from '../../src/metadata/model.js';
-import { makeTopicId } from '../../src/metadata/topic-id.js';
-import { createTester, TIME } from './metadata-tester.js';
+import type { NewTopic, TopicConfig, TopicInfo } from '../../src/metadata/model.ts';
+import { defaultTopicConfig } from '../../src/metadata/model.ts';
+import { makeTopicId } from '../../src/metadata/topic-id.ts';
+import { createTester, TIME } from './metadata-tester.ts';
 
 const test = suite('metadata: topics');
 

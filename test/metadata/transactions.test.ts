@@ -1,12 +1,12 @@
 /** Transactions in the metadata: who may use a transactional id, how outcomes are decided, and what is stored. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { EndingTransaction } from '../../src/metadata/transactions/ending.js';
-import type { ProducerEpoch } from '../../src/metadata/transactions/transaction.js';
-import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
-import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
-import { NEWEST_RULES } from '../../src/base/versions/rules.js';
-import { createTester, TIME, type MetadataTester } from './metadata-tester.js';
+import type { EndingTransaction } from '../../src/metadata/transactions/ending.ts';
+import type { ProducerEpoch } from '../../src/metadata/transactions/transaction.ts';
+import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.ts';
+import { joinBytes } from '../../src/consensus/state-machine/canonical-json.ts';
+import { NEWEST_RULES } from '../../src/base/versions/rules.ts';
+import { createTester, TIME, type MetadataTester } from './metadata-tester.ts';
 
 const ID = 'payments-1';
 const offsets = [{ topic: 'orders', partition: 1, offset: 7 }];

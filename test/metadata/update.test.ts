@@ -2,11 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { findGroup } from '../../src/metadata/groups/group-image.js';
-import { findBroker, findTopic } from '../../src/metadata/image.js';
-import { findTransaction } from '../../src/metadata/transactions/transaction-image.js';
-import { createTester, type MetadataTester } from './metadata-tester.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { findGroup } from '../../src/metadata/groups/group-image.ts';
+import { findBroker, findTopic } from '../../src/metadata/image.ts';
+import { findTransaction } from '../../src/metadata/transactions/transaction-image.ts';
+import { createTester, type MetadataTester } from './metadata-tester.ts';
 
 const PRODUCER = { transactionalId: 'payments', producerId: 7, producerEpoch: 0 };
 const PARTITIONS = [{ topic: 'orders', partition: 0 }];

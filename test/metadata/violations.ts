@@ -1,7 +1,7 @@
 /** The invariants of the metadata as a list of what breaks them. */
-import type { Image } from '../../src/metadata/image.js';
-import { checkImage, checkIndexes, type Check } from '../../src/metadata/invariants.js';
-import type { Indexes } from '../../src/metadata/indexes.js';
+import type { Image } from '../../src/metadata/image.ts';
+import { checkImage, checkIndexes, type Check } from '../../src/metadata/invariants.ts';
+import type { Indexes } from '../../src/metadata/indexes.ts';
 
 /** Returns one sentence for each broken rule. Empty if all hold. */
 export function findViolations(image: Image, indexes: Indexes): string[] {

@@ -4,8 +4,8 @@
  */
 import { parentPort } from 'node:worker_threads';
 import { configureGlobal } from 'fast-check';
-import { must } from '../../src/base/errors/assert.js';
-import { collectedTests } from './collected-tests.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { collectedTests } from './collected-tests.ts';
 
 export interface Trial {
   /** The URLs of the test files to load, or the position of the test to run. */

@@ -1,9 +1,9 @@
 /** Mutation testing of one part: it draws and tries mutants, and compares the survivors with the explained ones. */
 import { hash } from 'node:crypto';
-import { readProjectFile } from '../support/project/repository.js';
-import { listMutants, writeMutatedCopy, type Mutant } from './mutants.js';
-import { listSources, listTests, type Part } from './parts.js';
-import { MutantTrials } from './try-mutants.js';
+import { readProjectFile } from '../support/project/repository.ts';
+import { listMutants, writeMutatedCopy, type Mutant } from './mutants.ts';
+import { listSources, listTests, type Part } from './parts.ts';
+import { MutantTrials } from './try-mutants.ts';
 
 export interface MutationOptions {
   /** The number of mutants; Infinity for all. */

@@ -1,7 +1,7 @@
 /** The parts of the code that have mutation tests, and the test files that each is tried against. */
 import { readdirSync } from 'node:fs';
-import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
-import { findTestFiles } from '../test-files.js';
+import { readProjectFile, repositoryRoot } from '../support/project/repository.ts';
+import { findTestFiles } from '../test-files.ts';
 
 export interface Part {
   readonly folder: string;

@@ -1,7 +1,7 @@
 /** The command line of mutation testing, `npm run mutate`. */
 import { Command, InvalidArgumentError } from 'commander';
-import { runMutation } from './mutation-run.js';
-import { listSources, PARTS, RAFT_CORE } from './parts.js';
+import { runMutation } from './mutation-run.ts';
+import { listSources, PARTS, RAFT_CORE } from './parts.ts';
 
 const FOLDERS = PARTS.map(({ folder }) => folder).join(', ');
 

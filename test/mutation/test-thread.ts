@@ -4,8 +4,8 @@
  * whole process, so only one trial may run at a time.
  */
 import { Worker } from 'node:worker_threads';
-import { clearTimeout, setTimeout } from '../../src/base/time/real-time.js';
-import type { Trial, TrialResult } from './mutant-thread.js';
+import { clearTimeout, setTimeout } from '../../src/base/time/real-time.ts';
+import type { Trial, TrialResult } from './mutant-thread.ts';
 
 const POLL_INTERVAL_MS = 250;
 

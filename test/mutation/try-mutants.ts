@@ -1,7 +1,7 @@
 /** Tries each mutant against the tests that reach it, the cheapest first, until one fails. */
-import type { Trial } from './mutant-thread.js';
-import type { MutatedCopy } from './mutants.js';
-import { TestThread, type TimedResult } from './test-thread.js';
+import type { Trial } from './mutant-thread.ts';
+import type { MutatedCopy } from './mutants.ts';
+import { TestThread, type TimedResult } from './test-thread.ts';
 
 /** A trial counts as endless beyond these multiples of what the unchanged code needs, plus a margin. */
 const HITS = { factor: 100, margin: 100_000 };

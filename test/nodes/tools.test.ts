@@ -10,13 +10,13 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { inRepository } from '../launchers/programs.js';
-import { eventually } from '../support/deadline.js';
-import { isInFull } from '../support/in-full.js';
-import { installPackage, runProgram, type InstalledPackage } from '../support/project/installed-package.js';
-import { readCodeBlocks } from '../support/project/pages.js';
-import { readProjectFile } from '../support/project/repository.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { inRepository } from '../launchers/programs.ts';
+import { eventually } from '../support/deadline.ts';
+import { isInFull } from '../support/in-full.ts';
+import { installPackage, runProgram, type InstalledPackage } from '../support/project/installed-package.ts';
+import { readCodeBlocks } from '../support/project/pages.ts';
+import { readProjectFile } from '../support/project/repository.ts';
 
 interface Program {
   readonly file: string;

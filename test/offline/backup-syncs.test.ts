@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inspectSnapshot } from '../../src/index.js';
-import { receiveSnapshot } from '../../src/offline/receive-snapshot.js';
-import { replaceFile } from '../../src/offline/replace-file.js';
-import { writeBackup } from '../../src/offline/write-backup.js';
-import { registerBrokers, withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { recordFileCalls, withShortTransfers } from '../support/storage/file-calls.js';
+import { inspectSnapshot } from '../../src/index.ts';
+import { receiveSnapshot } from '../../src/offline/receive-snapshot.ts';
+import { replaceFile } from '../../src/offline/replace-file.ts';
+import { writeBackup } from '../../src/offline/write-backup.ts';
+import { registerBrokers, withCluster } from '../support/clusters.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { recordFileCalls, withShortTransfers } from '../support/storage/file-calls.ts';
 
 const test = suite('the syncs of a backup');
 

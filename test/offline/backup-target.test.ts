@@ -4,15 +4,15 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RESERVED_BYTES } from '../../src/consensus/storage/log-reserve.js';
-import { backUp } from '../../src/offline/back-up.js';
-import { replaceFile } from '../../src/offline/replace-file.js';
-import { writeBackup } from '../../src/offline/write-backup.js';
-import { ownIdentity } from '../../src/base/platform/process-lookup.js';
-import { onWindows } from '../../src/base/platform/system.js';
-import { registerBrokers, withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { warningsOf } from '../support/warnings.js';
+import { RESERVED_BYTES } from '../../src/consensus/storage/log-reserve.ts';
+import { backUp } from '../../src/offline/back-up.ts';
+import { replaceFile } from '../../src/offline/replace-file.ts';
+import { writeBackup } from '../../src/offline/write-backup.ts';
+import { ownIdentity } from '../../src/base/platform/process-lookup.ts';
+import { onWindows } from '../../src/base/platform/system.ts';
+import { registerBrokers, withCluster } from '../support/clusters.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { warningsOf } from '../support/warnings.ts';
 
 const test = suite('the target of a backup');
 

@@ -1,9 +1,9 @@
 /** Starts the ledger on a data folder, and kills itself during the upgrade. Arguments: FOLDER PARAMETERS MOMENT. */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import type * as library from '../../src/index.js';
-import { ledgerAt } from '../support/machines/ledger-machine.js';
-import { pause } from '../support/runtime/pause.js';
+import type * as library from '../../src/index.ts';
+import { ledgerAt } from '../support/machines/ledger-machine.ts';
+import { pause } from '../support/runtime/pause.ts';
 
 // The bundle loads several times faster than its modules.
 const { startCluster } = (await import(new URL('../../library/index.js', import.meta.url).href)) as typeof library;

@@ -2,11 +2,11 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { mergeLogs, type MergedLog } from '../../src/offline/merge-logs.js';
-import type { Stretch, SurvivingLog } from '../../src/offline/surviving-log.js';
-import { lastIndexOf, payloadAt } from '../../src/consensus/raft/entries.js';
-import { run } from '../consensus/storage/support/logs.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { mergeLogs, type MergedLog } from '../../src/offline/merge-logs.ts';
+import type { Stretch, SurvivingLog } from '../../src/offline/surviving-log.ts';
+import { lastIndexOf, payloadAt } from '../../src/consensus/raft/entries.ts';
+import { run } from '../consensus/storage/support/logs.ts';
 
 const test = suite('merge logs');
 const START = { index: 0, term: 0 };

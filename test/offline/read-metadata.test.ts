@@ -7,10 +7,10 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readMetadata, type ClusterMetadata, type ClusterOptions } from '../../src/index.js';
-import { must } from '../../src/base/errors/assert.js';
-import { codeOf, registerBrokers, startTestCluster, withCluster } from '../support/clusters.js';
-import { nodeFolders, withDataDir } from '../support/storage/data-dirs.js';
+import { readMetadata, type ClusterMetadata, type ClusterOptions } from '../../src/index.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import { codeOf, registerBrokers, startTestCluster, withCluster } from '../support/clusters.ts';
+import { nodeFolders, withDataDir } from '../support/storage/data-dirs.ts';
 
 const test = suite('read metadata');
 const counterMachine = new URL('../support/machines/counter-machine.js', import.meta.url);

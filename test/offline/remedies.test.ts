@@ -3,12 +3,12 @@
  * @long Each seed starts several clusters.
  */
 import { suite } from 'uvu';
-import { messageOf } from '../../src/base/errors/errors.js';
-import { createRandom } from '../../src/base/random/random.js';
-import { drawsOf } from '../../src/simulation/workloads/user-options.js';
-import { isInFull } from '../support/in-full.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { Operator } from './operator.js';
+import { messageOf } from '../../src/base/errors/errors.ts';
+import { createRandom } from '../../src/base/random/random.ts';
+import { drawsOf } from '../../src/simulation/workloads/user-options.ts';
+import { isInFull } from '../support/in-full.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { Operator } from './operator.ts';
 
 const test = suite('sequences of remedies');
 

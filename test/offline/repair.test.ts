@@ -8,12 +8,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { repair, type Cluster } from '../../src/index.js';
-import { readSurvivingLog, type SurvivingLog } from '../../src/offline/surviving-log.js';
-import { createNodeDisk } from '../../src/consensus/storage/node-disk.js';
-import { codeOf, equalState, registerBrokers, startTestCluster, withCluster } from '../support/clusters.js';
-import { damageEnd, damageEntries, damageSnapshot } from '../support/storage/damaged-files.js';
-import { damageLog, withDataDir } from '../support/storage/data-dirs.js';
+import { repair, type Cluster } from '../../src/index.ts';
+import { readSurvivingLog, type SurvivingLog } from '../../src/offline/surviving-log.ts';
+import { createNodeDisk } from '../../src/consensus/storage/node-disk.ts';
+import { codeOf, equalState, registerBrokers, startTestCluster, withCluster } from '../support/clusters.ts';
+import { damageEnd, damageEntries, damageSnapshot } from '../support/storage/damaged-files.ts';
+import { damageLog, withDataDir } from '../support/storage/data-dirs.ts';
 
 const test = suite('repair');
 const TOPICS = 40;

@@ -1,13 +1,13 @@
 /** A restore sets the offsets of groups to the start of the logs that it has lost. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { restoreSnapshot, type MetadataStore } from '../../src/index.js';
-import { must } from '../../src/base/errors/assert.js';
-import type { MetadataDump } from '../../src/metadata/dump.js';
-import { readStoredState } from '../../src/offline/stored-state.js';
-import { withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { warningsOf } from '../support/warnings.js';
+import { restoreSnapshot, type MetadataStore } from '../../src/index.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import type { MetadataDump } from '../../src/metadata/dump.ts';
+import { readStoredState } from '../../src/offline/stored-state.ts';
+import { withCluster } from '../support/clusters.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { warningsOf } from '../support/warnings.ts';
 
 const test = suite('the groups of a restored cluster');
 const OPTIONS = { nodes: 1, proposalTimeoutMs: 60_000 };

@@ -13,14 +13,14 @@ import {
   repair,
   restoreSnapshot,
   type ClusterMetadata,
-} from '../../src/index.js';
-import { createStandIn } from '../../src/offline/stored-state.js';
-import { saveFolder } from '../support/storage/save-folder.js';
-import { must } from '../../src/base/errors/assert.js';
-import { codeOf, equalState, registerBrokers, startTestCluster, withCluster } from '../support/clusters.js';
-import { damageEntries, recordsOf } from '../support/storage/damaged-files.js';
-import { damageLog, incarnationOf, withDataDir } from '../support/storage/data-dirs.js';
-import { dumpLog, type DumpedEntry } from '../../src/offline/dump-log.js';
+} from '../../src/index.ts';
+import { createStandIn } from '../../src/offline/stored-state.ts';
+import { saveFolder } from '../support/storage/save-folder.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import { codeOf, equalState, registerBrokers, startTestCluster, withCluster } from '../support/clusters.ts';
+import { damageEntries, recordsOf } from '../support/storage/damaged-files.ts';
+import { damageLog, incarnationOf, withDataDir } from '../support/storage/data-dirs.ts';
+import { dumpLog, type DumpedEntry } from '../../src/offline/dump-log.ts';
 
 const test = suite('tools');
 const counterMachine = new URL('../support/machines/counter-machine.js', import.meta.url);

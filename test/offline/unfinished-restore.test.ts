@@ -3,11 +3,11 @@ import { rejects } from 'node:assert/strict';
 import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connectStore, migrateToEtcd, restoreSnapshot, startCluster } from '../../src/index.js';
-import { registerBrokers, withCluster } from '../support/clusters.js';
-import { keysInEtcd, putInEtcd } from '../support/etcd/etcd-gateway.js';
-import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
+import { connectStore, migrateToEtcd, restoreSnapshot, startCluster } from '../../src/index.ts';
+import { registerBrokers, withCluster } from '../support/clusters.ts';
+import { keysInEtcd, putInEtcd } from '../support/etcd/etcd-gateway.ts';
+import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
 
 const test = suite('an unfinished restore');
 const onCluster = onEtcd(test, 'an unfinished restore', { size: 1 });

@@ -3,17 +3,17 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packPayloads } from '../../src/consensus/raft/entries.js';
-import { sealRules } from '../../src/consensus/state-machine/envelope.js';
-import { makeNewFolder, takeNewFolders } from '../../src/consensus/storage/data-folder.js';
-import { createLogFiles } from '../../src/consensus/storage/log-files.js';
-import { must } from '../../src/base/errors/assert.js';
-import { recover, repair, restoreSnapshot } from '../../src/index.js';
-import { changeStoredCluster, contentOf, readStoredNode } from '../../src/offline/stored-cluster.js';
-import { NEWEST_RULES } from '../../src/base/versions/rules.js';
-import { codeOf, registerBrokers, withCluster } from '../support/clusters.js';
-import { rewriteSnapshot } from '../support/storage/damaged-files.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
+import { packPayloads } from '../../src/consensus/raft/entries.ts';
+import { sealRules } from '../../src/consensus/state-machine/envelope.ts';
+import { makeNewFolder, takeNewFolders } from '../../src/consensus/storage/data-folder.ts';
+import { createLogFiles } from '../../src/consensus/storage/log-files.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import { recover, repair, restoreSnapshot } from '../../src/index.ts';
+import { changeStoredCluster, contentOf, readStoredNode } from '../../src/offline/stored-cluster.ts';
+import { NEWEST_RULES } from '../../src/base/versions/rules.ts';
+import { codeOf, registerBrokers, withCluster } from '../support/clusters.ts';
+import { rewriteSnapshot } from '../support/storage/damaged-files.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
 
 const test = suite('offline tools and a state that cannot start');
 

@@ -1,10 +1,10 @@
 /** What a clear and a wait cost, in virtual time, beside a connected service. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { drawPlan } from './plan.js';
-import { Seen } from './service.js';
-import { onSimulatedStage } from './simulated/stage.js';
-import type { Stage } from './stage.js';
+import { drawPlan } from './plan.ts';
+import { Seen } from './service.ts';
+import { onSimulatedStage } from './simulated/stage.ts';
+import type { Stage } from './stage.ts';
 
 const test = suite('the cost of isolation');
 

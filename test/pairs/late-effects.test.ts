@@ -1,15 +1,15 @@
 /** What a test has set off, and what happens only while the next clear runs. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { BACK_OFF_MS, SILENCE_MS } from '../../src/kafka/broker/wait-durations.js';
-import { leaveGroup } from '../support/kafka/kafka-client.js';
-import { drawPlan } from './plan.js';
-import { RealStages } from './real/stage.js';
-import { Seen } from './service.js';
-import { onSimulatedStage } from './simulated/stage.js';
-import { BEAT_MS, type Stage } from './stage.js';
-import { ClassicMember } from './wire/members.js';
-import { Peer } from './wire/peer.js';
+import { BACK_OFF_MS, SILENCE_MS } from '../../src/kafka/broker/wait-durations.ts';
+import { leaveGroup } from '../support/kafka/kafka-client.ts';
+import { drawPlan } from './plan.ts';
+import { RealStages } from './real/stage.ts';
+import { Seen } from './service.ts';
+import { onSimulatedStage } from './simulated/stage.ts';
+import { BEAT_MS, type Stage } from './stage.ts';
+import { ClassicMember } from './wire/members.ts';
+import { Peer } from './wire/peer.ts';
 
 const test = suite('late effects of a test');
 const real = new RealStages();

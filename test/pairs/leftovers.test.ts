@@ -1,14 +1,14 @@
 /** What kafkajs leaves behind now and then, request by request in the simulator. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClientUses } from '../../src/cluster/kafka/hosts/client-uses.js';
-import { Consumers } from '../../src/cluster/kafka/waits/consumers.js';
-import { drawPlan } from './plan.js';
-import { onSimulatedStage } from './simulated/stage.js';
-import { BEAT_MS, type Stage } from './stage.js';
-import { ClassicMember } from './wire/members.js';
-import { Peer } from './wire/peer.js';
-import { commitAsStranger } from './wire/readers.js';
+import { ClientUses } from '../../src/cluster/kafka/hosts/client-uses.ts';
+import { Consumers } from '../../src/cluster/kafka/waits/consumers.ts';
+import { drawPlan } from './plan.ts';
+import { onSimulatedStage } from './simulated/stage.ts';
+import { BEAT_MS, type Stage } from './stage.ts';
+import { ClassicMember } from './wire/members.ts';
+import { Peer } from './wire/peer.ts';
+import { commitAsStranger } from './wire/readers.ts';
 
 const test = suite('what a client leaves behind');
 

@@ -3,14 +3,14 @@
  * [--replay SEED [--only NUMBERS]]`
  */
 import { parseArgs } from 'node:util';
-import { parseNumbers } from '../../src/simulation/shrink.js';
-import { COPIERS, type CopierName } from '../clients/copiers/copiers.js';
-import type { Difference } from './pair.js';
-import { drawPlan, keepOnly, type Plan } from './plan.js';
-import { drawSlowPlan } from './real/slow-copier.js';
-import { RealStages, REAL_PAIRS_AT_ONCE } from './real/stage.js';
-import { checkSafely, report, search, shrink } from './search.js';
-import { onSimulatedStage } from './simulated/stage.js';
+import { parseNumbers } from '../../src/simulation/shrink.ts';
+import { COPIERS, type CopierName } from '../clients/copiers/copiers.ts';
+import type { Difference } from './pair.ts';
+import { drawPlan, keepOnly, type Plan } from './plan.ts';
+import { drawSlowPlan } from './real/slow-copier.ts';
+import { RealStages, REAL_PAIRS_AT_ONCE } from './real/stage.ts';
+import { checkSafely, report, search, shrink } from './search.ts';
+import { onSimulatedStage } from './simulated/stage.ts';
 
 const { values } = parseArgs({
   options: {

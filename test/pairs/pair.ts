@@ -2,12 +2,12 @@
  * Runs the second test of a plan after the first, and alone, and compares its results. Every difference that is excused
  * here is listed in `isolation.md` or `messages.md` of `src/docs/reference`.
  */
-import type { MetadataBaseline } from '../../src/metadata/baseline.js';
-import { exactnessOf, type Action, type Plan } from './plan.js';
-import { Service } from './service.js';
-import { startShareGroupAtEarliest } from './settings.js';
-import { BEAT_MS, COPY, type OnStage, type Stage } from './stage.js';
-import { Steps } from './steps.js';
+import type { MetadataBaseline } from '../../src/metadata/baseline.ts';
+import { exactnessOf, type Action, type Plan } from './plan.ts';
+import { Service } from './service.ts';
+import { startShareGroupAtEarliest } from './settings.ts';
+import { BEAT_MS, COPY, type OnStage, type Stage } from './stage.ts';
+import { Steps } from './steps.ts';
 
 export interface Difference {
   /** Names the result. It stays the same while a plan shrinks. */

@@ -1,5 +1,5 @@
 /** What a seed draws: a baseline, the clients that stay connected, and two tests. It fits every stage. */
-import { createRandom, drawChance, drawInteger } from '../../src/base/random/random.js';
+import { createRandom, drawChance, drawInteger } from '../../src/base/random/random.ts';
 
 /** The option of a wait for commits. Without it, the wait is the default one. */
 export interface Exactness {

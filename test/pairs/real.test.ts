@@ -5,8 +5,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { drawPlan } from './plan.js';
-import { checkReal } from './reports.js';
+import { drawPlan } from './plan.ts';
+import { checkReal } from './reports.ts';
 
 const test = suite('pairs of tests with real clients');
 

@@ -1,9 +1,9 @@
 /** Judges the seeds from `from` on, and returns one text for each pair with a difference. */
-import type { CopierName } from '../clients/copiers/copiers.js';
-import { drawSlowPlan } from './real/slow-copier.js';
-import { RealStages, REAL_PAIRS_AT_ONCE } from './real/stage.js';
-import { report, search } from './search.js';
-import { onSimulatedStage } from './simulated/stage.js';
+import type { CopierName } from '../clients/copiers/copiers.ts';
+import { drawSlowPlan } from './real/slow-copier.ts';
+import { RealStages, REAL_PAIRS_AT_ONCE } from './real/stage.ts';
+import { report, search } from './search.ts';
+import { onSimulatedStage } from './simulated/stage.ts';
 
 export async function checkSimulated(from: number, count: number) {
   const reports: string[] = [];

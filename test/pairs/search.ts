@@ -1,8 +1,8 @@
 /** Judges the pairs of many seeds, and shrinks those with a difference. */
-import { formatNumbers } from '../../src/simulation/shrink.js';
-import { check, type Difference } from './pair.js';
-import { describePlan, drawPlan, keepOnly, numbersOf, type Plan } from './plan.js';
-import type { OnStage } from './stage.js';
+import { formatNumbers } from '../../src/simulation/shrink.ts';
+import { check, type Difference } from './pair.ts';
+import { describePlan, drawPlan, keepOnly, numbersOf, type Plan } from './plan.ts';
+import type { OnStage } from './stage.ts';
 
 export interface Search {
   readonly onStage: OnStage;

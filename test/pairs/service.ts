@@ -1,6 +1,6 @@
 /** The clients that stay connected through both tests, and what they have seen. */
-import type { Plan, ProducerName, ReaderName } from './plan.js';
-import type { Producer, Reading, Stage } from './stage.js';
+import type { Plan, ProducerName, ReaderName } from './plan.ts';
+import type { Producer, Reading, Stage } from './stage.ts';
 
 export class Seen implements Reading {
   isHeld = false;

@@ -1,8 +1,8 @@
 /** Changes users, ACLs, quotas, schemas and the settings of brokers and groups, as an admin client does. */
-import * as kafka from '../support/kafka/kafka-client.js';
-import type { Setting } from './plan.js';
-import type { Stage } from './stage.js';
-import { check, visiting } from './wire/peer.js';
+import * as kafka from '../support/kafka/kafka-client.ts';
+import type { Setting } from './plan.ts';
+import type { Stage } from './stage.ts';
+import { check, visiting } from './wire/peer.ts';
 
 const TOPIC = 2;
 const BROKERS = { resourceType: 4, resourceName: '' };

@@ -5,13 +5,13 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isInFull } from '../support/in-full.js';
-import { runAfterFirst } from './pair.js';
-import { drawPlan, keepOnly } from './plan.js';
-import { checkSimulated } from './reports.js';
-import { checkSafely, shrink } from './search.js';
-import { onSimulatedStage } from './simulated/stage.js';
-import type { OnStage } from './stage.js';
+import { isInFull } from '../support/in-full.ts';
+import { runAfterFirst } from './pair.ts';
+import { drawPlan, keepOnly } from './plan.ts';
+import { checkSimulated } from './reports.ts';
+import { checkSafely, shrink } from './search.ts';
+import { onSimulatedStage } from './simulated/stage.ts';
+import type { OnStage } from './stage.ts';
 
 const test = suite('simulated pairs of tests');
 

@@ -1,6 +1,6 @@
 /** Where a pair runs: a simulated cluster, or one with threads. */
-import type { BrokerHandle, Cluster, MetadataStore, TopicHandle } from '../../src/index.js';
-import type { Exactness, Fault, Plan, ProducerPlan, ReaderPlan } from './plan.js';
+import type { BrokerHandle, Cluster, MetadataStore, TopicHandle } from '../../src/index.ts';
+import type { Exactness, Fault, Plan, ProducerPlan, ReaderPlan } from './plan.ts';
 
 /** The part of the public API that the steps use. */
 export interface TestedCluster extends Pick<

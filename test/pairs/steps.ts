@@ -1,10 +1,10 @@
 /** Performs the steps of a test, on any stage. */
-import { ClusterError, type MetadataStore } from '../../src/index.js';
-import { exactnessOf, type Action, type Plan, type Topic } from './plan.js';
-import type { Service } from './service.js';
-import { alterTopic, changeSetting } from './settings.js';
-import { BEAT_MS, type Producer, type Stage } from './stage.js';
-import { commitAsStranger, visitGroup } from './wire/readers.js';
+import { ClusterError, type MetadataStore } from '../../src/index.ts';
+import { exactnessOf, type Action, type Plan, type Topic } from './plan.ts';
+import type { Service } from './service.ts';
+import { alterTopic, changeSetting } from './settings.ts';
+import { BEAT_MS, type Producer, type Stage } from './stage.ts';
+import { commitAsStranger, visitGroup } from './wire/readers.ts';
 
 const HOUR_MS = 3_600_000;
 const TRANSACTIONAL_ID_HOURS = 7 * 24;

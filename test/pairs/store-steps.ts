@@ -1,6 +1,6 @@
 /** The writes and faults from which `store.test.ts` draws its tests. A write without a row is a type error. */
-import { must } from '../../src/base/errors/assert.js';
-import type { CallOptions, Cluster, MetadataStore } from '../../src/index.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { CallOptions, Cluster, MetadataStore } from '../../src/index.ts';
 
 export type Draw = (lowest: number, highest: number) => number;
 type Write = (store: MetadataStore, draw: Draw, options: CallOptions) => Promise<unknown>;

@@ -5,11 +5,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../src/index.js';
-import { createRandom, drawInteger, type Random } from '../../src/base/random/random.js';
-import { runAsTest, withTestStore, type StoreFixture } from '../support/fixtures.js';
-import { isInFull } from '../support/in-full.js';
-import { FAULTS, setUp, WRITES, type Draw } from './store-steps.js';
+import type { Cluster } from '../../src/index.ts';
+import { createRandom, drawInteger, type Random } from '../../src/base/random/random.ts';
+import { runAsTest, withTestStore, type StoreFixture } from '../support/fixtures.ts';
+import { isInFull } from '../support/in-full.ts';
+import { FAULTS, setUp, WRITES, type Draw } from './store-steps.ts';
 
 const test = suite('pairs of tests of the store');
 const PAIRS = isInFull ? 100 : 4;

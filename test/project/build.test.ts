@@ -10,8 +10,8 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { listFiles, runProgram } from '../support/project/installed-package.js';
-import { repositoryRoot } from '../support/project/repository.js';
+import { listFiles, runProgram } from '../support/project/installed-package.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 const root = fileURLToPath(repositoryRoot);
 const folder = mkdtempSync(join(tmpdir(), 'conclave-build-'));

@@ -11,9 +11,9 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { runProgram } from '../support/project/installed-package.js';
-import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { runProgram } from '../support/project/installed-package.ts';
+import { readProjectFile, repositoryRoot } from '../support/project/repository.ts';
 
 const test = suite('builds by npm');
 const quiet = ['--no-audit', '--no-fund', '--offline'];

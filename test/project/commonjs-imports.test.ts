@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runProgram } from '../support/project/installed-package.js';
+import { runProgram } from '../support/project/installed-package.ts';
 
 const test = suite('imports under CommonJS');
 const root = fileURLToPath(new URL('../../../', import.meta.url));

@@ -1,8 +1,8 @@
 /** The dependencies of the package: no script runs on install, and every user gets the tested versions. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { readProjectFile } from '../support/project/repository.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { readProjectFile } from '../support/project/repository.ts';
 
 interface LockedPackage {
   dependencies?: Record<string, string>;

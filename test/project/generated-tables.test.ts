@@ -1,11 +1,11 @@
 /** The tables on compatibility agree with the source. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { TOPIC_SETTINGS } from '../../src/metadata/settings/topic-settings.js';
-import { readProjectFile } from '../support/project/repository.js';
-import { PAGES_WITH_TABLES, withCurrentTables } from './generated-tables.js';
-import { SETTING_EFFECTS } from './setting-effects.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { TOPIC_SETTINGS } from '../../src/metadata/settings/topic-settings.ts';
+import { readProjectFile } from '../support/project/repository.ts';
+import { PAGES_WITH_TABLES, withCurrentTables } from './generated-tables.ts';
+import { SETTING_EFFECTS } from './setting-effects.ts';
 
 const read = (path: string): string => must(readProjectFile(path), 'the page exists');
 

@@ -3,11 +3,11 @@
  * `<!-- generated: NAME -->` and `<!-- end -->` on its page.
  */
 import { format } from 'oxfmt';
-import { APIS } from '../../src/kafka/broker/apis/handlers.js';
-import { MAX_LONG, MIN_LONG, type ValueRule } from '../../src/metadata/settings/setting-values.js';
-import { TOPIC_SETTINGS } from '../../src/metadata/settings/topic-settings.js';
-import { loadDepartures, loadOlderDepartures, type Departure } from '../comparison/departure.js';
-import { SETTING_EFFECTS } from './setting-effects.js';
+import { APIS } from '../../src/kafka/broker/apis/handlers.ts';
+import { MAX_LONG, MIN_LONG, type ValueRule } from '../../src/metadata/settings/setting-values.ts';
+import { TOPIC_SETTINGS } from '../../src/metadata/settings/topic-settings.ts';
+import { loadDepartures, loadOlderDepartures, type Departure } from '../comparison/departure.ts';
+import { SETTING_EFFECTS } from './setting-effects.ts';
 
 type Row = readonly string[];
 type Table = readonly [headings: Row, ...rows: Row[]];

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { buildTypes, listFiles, runProgram } from '../support/project/installed-package.js';
-import { listTrackedFiles, repositoryRoot } from '../support/project/repository.js';
+import { buildTypes, listFiles, runProgram } from '../support/project/installed-package.ts';
+import { listTrackedFiles, repositoryRoot } from '../support/project/repository.ts';
 
 /** npm installs the tools of the build in a clone of its own, and builds there. */
 const INSTALL_TIMEOUT_MS = 800_000;

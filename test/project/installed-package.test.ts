@@ -6,15 +6,15 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { findFreePorts } from '../../bench/peers/free-ports.js';
-import { must } from '../../src/base/errors/assert.js';
+import { findFreePorts } from '../../bench/peers/free-ports.ts';
+import { must } from '../../src/base/errors/assert.ts';
 import {
   installPackage,
   runProgram,
   type InstalledPackage,
   type Output,
-} from '../support/project/installed-package.js';
-import { readProjectFile } from '../support/project/repository.js';
+} from '../support/project/installed-package.ts';
+import { readProjectFile } from '../support/project/repository.ts';
 
 const installed = suite('installed package');
 let place: InstalledPackage | undefined;

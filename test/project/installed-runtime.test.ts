@@ -14,11 +14,11 @@ import { unzipSync, type Unzipped } from 'fflate';
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { findFreePorts } from '../../bench/peers/free-ports.js';
-import { must } from '../../src/base/errors/assert.js';
-import { oldestLinux, oldestMacOs } from '../../src/build/package/carried-node.js';
-import { listFiles, packages, packed, runProgram, type Output } from '../support/project/installed-package.js';
-import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
+import { findFreePorts } from '../../bench/peers/free-ports.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import { oldestLinux, oldestMacOs } from '../../src/build/package/carried-node.ts';
+import { listFiles, packages, packed, runProgram, type Output } from '../support/project/installed-package.ts';
+import { readProjectFile, repositoryRoot } from '../support/project/repository.ts';
 
 const RUNTIME = 'conclave/runtime_files/';
 

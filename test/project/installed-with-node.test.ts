@@ -8,9 +8,9 @@ import { basename, join } from 'node:path';
 import { unzipSync } from 'fflate';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { findProgram } from '../../bench/peers/availability.js';
-import { must } from '../../src/base/errors/assert.js';
-import { packed, runProgram, type Output } from '../support/project/installed-package.js';
+import { findProgram } from '../../bench/peers/availability.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import { packed, runProgram, type Output } from '../support/project/installed-package.ts';
 
 const PRODUCER = `
 import kafkajs from '${import.meta.resolve('kafkajs')}';

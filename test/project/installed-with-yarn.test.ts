@@ -6,9 +6,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { installWithNpm } from '../support/project/downloads.js';
-import { packed, runProgram } from '../support/project/installed-package.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
+import { installWithNpm } from '../support/project/downloads.ts';
+import { packed, runProgram } from '../support/project/installed-package.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
 
 const test = suite('installed with Yarn');
 

@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readAnchors, readLinks, readPages, type Page } from '../support/project/pages.js';
-import { listProjectFiles, readProjectFile, repositoryRoot } from '../support/project/repository.js';
+import { readAnchors, readLinks, readPages, type Page } from '../support/project/pages.ts';
+import { listProjectFiles, readProjectFile, repositoryRoot } from '../support/project/repository.ts';
 
 const NAMED_SECTION = /"([^"\n]+)" in the guide (?:to )?([\w-]+)/g;
 

@@ -7,8 +7,8 @@ import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { buildTypes } from '../support/project/installed-package.js';
-import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
+import { buildTypes } from '../support/project/installed-package.ts';
+import { readProjectFile, repositoryRoot } from '../support/project/repository.ts';
 
 const test = suite('the types that the public API names');
 

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { withDeadline } from '../support/deadline.js';
-import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { withDeadline } from '../support/deadline.ts';
+import { readProjectFile, repositoryRoot } from '../support/project/repository.ts';
 
 const RUNNER = 'dist/src/build/run.js';
 const inRoot = { cwd: repositoryRoot, encoding: 'utf8' } as const;

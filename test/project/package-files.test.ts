@@ -4,10 +4,10 @@ import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { listContents } from '../../src/build/package/contents.js';
-import { readRuntime } from '../../src/build/package/runtime.js';
-import { listFiles } from '../support/project/installed-package.js';
-import { repositoryRoot } from '../support/project/repository.js';
+import { listContents } from '../../src/build/package/contents.ts';
+import { readRuntime } from '../../src/build/package/runtime.ts';
+import { listFiles } from '../support/project/installed-package.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 const test = suite('files of the packages');
 const root = fileURLToPath(repositoryRoot);

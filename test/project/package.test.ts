@@ -8,15 +8,15 @@ import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
+import { must } from '../../src/base/errors/assert.ts';
 import {
   installPackage,
   runProgram,
   type InstalledPackage,
   type Output,
-} from '../support/project/installed-package.js';
-import { readLinks } from '../support/project/pages.js';
-import { repositoryRoot } from '../support/project/repository.js';
+} from '../support/project/installed-package.ts';
+import { readLinks } from '../support/project/pages.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 const documents = ['CHANGELOG.md', 'LICENSE', 'README.md', 'package.json'];
 /** Sources that the built files read. */

@@ -1,8 +1,8 @@
 /** The names of the public API. A test fails when one is added or removed, so that every such change is deliberate. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import * as conclave from '../../src/index.js';
-import { readProjectFile } from '../support/project/repository.js';
+import * as conclave from '../../src/index.ts';
+import { readProjectFile } from '../support/project/repository.ts';
 
 const values = [
   'ClusterError',

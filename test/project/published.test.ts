@@ -12,12 +12,12 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { unzipSync } from 'fflate';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { findProgram } from '../../bench/peers/availability.js';
-import { must } from '../../src/base/errors/assert.js';
-import { download, installWithPip } from '../support/project/downloads.js';
-import { buildTypes, listFiles, runProgram } from '../support/project/installed-package.js';
-import { MockRegistries } from '../support/registry/mock-registries.js';
-import { listTrackedFiles, readProjectFile, repositoryRoot } from '../support/project/repository.js';
+import { findProgram } from '../../bench/peers/availability.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import { download, installWithPip } from '../support/project/downloads.ts';
+import { buildTypes, listFiles, runProgram } from '../support/project/installed-package.ts';
+import { MockRegistries } from '../support/registry/mock-registries.ts';
+import { listTrackedFiles, readProjectFile, repositoryRoot } from '../support/project/repository.ts';
 
 const ADDRESS = 'https://github.com/Made-Up-Owner/no-such-repository';
 const GROUP = 'io.github.made-up-owner';

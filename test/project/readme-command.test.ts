@@ -7,10 +7,10 @@
 import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runCommand, startCommand, type RunningCommand } from '../support/cli/command.js';
-import { eventually } from '../support/deadline.js';
-import { readCodeBlocks } from '../support/project/pages.js';
-import { readProjectFile } from '../support/project/repository.js';
+import { runCommand, startCommand, type RunningCommand } from '../support/cli/command.ts';
+import { eventually } from '../support/deadline.ts';
+import { readCodeBlocks } from '../support/project/pages.ts';
+import { readProjectFile } from '../support/project/repository.ts';
 
 interface Shown {
   words: string[];

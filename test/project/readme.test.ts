@@ -14,11 +14,11 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { isInFull } from '../support/in-full.js';
-import { readBank, readCodeBlocks, readPages } from '../support/project/pages.js';
-import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
-import { withMarkedResults, wrongResults } from '../support/project/stated-results.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { isInFull } from '../support/in-full.ts';
+import { readBank, readCodeBlocks, readPages } from '../support/project/pages.ts';
+import { readProjectFile, repositoryRoot } from '../support/project/repository.ts';
+import { withMarkedResults, wrongResults } from '../support/project/stated-results.ts';
 
 const run = promisify(execFile);
 const deadline = { timeout: 60_000, killSignal: 'SIGKILL' } as const;

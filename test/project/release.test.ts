@@ -8,10 +8,10 @@ import { unzipSync } from 'fflate';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
-import { must } from '../../src/base/errors/assert.js';
-import { goModule, mavenGroup, parseAddress } from '../../src/build/package/address.js';
-import { archive } from '../../src/build/package/formats.js';
-import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { goModule, mavenGroup, parseAddress } from '../../src/build/package/address.ts';
+import { archive } from '../../src/build/package/formats.ts';
+import { readProjectFile, repositoryRoot } from '../support/project/repository.ts';
 
 const test = suite('release');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-release-'));

@@ -1,7 +1,7 @@
 /** Mistakes in the project's files that no other test and no lint rule would notice. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { listProjectFiles, readProjectFile } from '../support/project/repository.js';
+import { listProjectFiles, readProjectFile } from '../support/project/repository.ts';
 
 const test = suite('the files of the project');
 

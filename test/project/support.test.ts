@@ -4,8 +4,8 @@ import { openSync, closeSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { eventually, withDeadline } from '../support/deadline.js';
-import { countOpenHandles, countWorkerThreads } from '../support/runtime/threads.js';
+import { eventually, withDeadline } from '../support/deadline.ts';
+import { countOpenHandles, countWorkerThreads } from '../support/runtime/threads.ts';
 
 const messageOf = (promise: Promise<unknown>): Promise<string> =>
   promise.then(

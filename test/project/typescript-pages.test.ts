@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { isInFull } from '../support/in-full.js';
-import { readCodeBlocks } from '../support/project/pages.js';
-import { readProjectFile, repositoryRoot } from '../support/project/repository.js';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { isInFull } from '../support/in-full.ts';
+import { readCodeBlocks } from '../support/project/pages.ts';
+import { readProjectFile, repositoryRoot } from '../support/project/repository.ts';
 
 const test = suite('pages with TypeScript');
 const root = fileURLToPath(repositoryRoot);

@@ -1,7 +1,7 @@
 /** All tests of real clients, on brokers that wait as long as Kafka's, and on eager ones. */
-import { EAGER } from '../clients/clusters.js';
-import type { Gate } from './gate.js';
-import { markedFiles, runTests } from './run-tests.js';
+import { EAGER } from '../clients/clusters.ts';
+import type { Gate } from './gate.ts';
+import { markedFiles, runTests } from './run-tests.ts';
 
 const LIVING_SERVICES = 'clients/living/two-hundred.test.ts';
 const SLOW_SERVICES = 'clients/copiers/thousand.test.ts';

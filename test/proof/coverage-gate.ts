@@ -3,10 +3,10 @@
  * coverage and a sample of each part's mutants. The long run covers every folder, with the threads, and tries every
  * mutant of the core.
  */
-import { measureCoverage, type FolderCoverage } from '../coverage/measure.js';
-import { runMutation } from '../mutation/mutation-run.js';
-import { PARTS, RAFT_CORE, type Part } from '../mutation/parts.js';
-import type { Gate, GateOptions, GateRow } from './gate.js';
+import { measureCoverage, type FolderCoverage } from '../coverage/measure.ts';
+import { runMutation } from '../mutation/mutation-run.ts';
+import { PARTS, RAFT_CORE, type Part } from '../mutation/parts.ts';
+import type { Gate, GateOptions, GateRow } from './gate.ts';
 
 const SAMPLES = { quick: 10, full: 60, long: Infinity };
 const PART_SAMPLES = { quick: 3, full: 30, long: 30 };

@@ -3,13 +3,13 @@
  * This proves that the harness can find defects. The detectors must also report nothing
  * on the correct code.
  */
-import { search } from '../simulation/detectors/search.js';
-import { occurrences } from '../simulation/defective-core.js';
-import type { DetectorName } from '../simulation/seeded-defect.js';
-import { SEEDED_DEFECTS } from '../simulation/seeded-defects.js';
-import { searchAll } from '../simulation/seeded-search.js';
-import { figuresOf, resultsInTable, WRITE_COMMAND } from '../simulation/seeded-table.js';
-import type { Gate } from './gate.js';
+import { search } from '../simulation/detectors/search.ts';
+import { occurrences } from '../simulation/defective-core.ts';
+import type { DetectorName } from '../simulation/seeded-defect.ts';
+import { SEEDED_DEFECTS } from '../simulation/seeded-defects.ts';
+import { searchAll } from '../simulation/seeded-search.ts';
+import { figuresOf, resultsInTable, WRITE_COMMAND } from '../simulation/seeded-table.ts';
+import type { Gate } from './gate.ts';
 
 const MINIMUM_ROWS = 45;
 const MAXIMUM_MEDIAN = 50;

@@ -3,7 +3,7 @@
  */
 import { execFile } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import type { DrillResult } from '../../src/index.js';
+import type { DrillResult } from '../../src/index.ts';
 import {
   drillService,
   drillStarted,
@@ -11,9 +11,9 @@ import {
   STARTED_SERVICES,
   type Service,
   type StartedService,
-} from '../drill/services/services.js';
-import { mainFile } from '../support/cli/command.js';
-import type { Gate, GateOptions } from './gate.js';
+} from '../drill/services/services.ts';
+import { mainFile } from '../support/cli/command.ts';
+import type { Gate, GateOptions } from './gate.ts';
 
 const REPLAYS = {
   quick: { runs: 1, minimum: 1 },

@@ -1,8 +1,8 @@
 /** The tests of the store on etcd, with a current etcd. */
 import { delimiter, dirname } from 'node:path';
-import { buildWithGo } from '../support/project/downloads.js';
-import type { Gate } from './gate.js';
-import { markedFiles, runTests } from './run-tests.js';
+import { buildWithGo } from '../support/project/downloads.ts';
+import type { Gate } from './gate.ts';
+import { markedFiles, runTests } from './run-tests.ts';
 
 /** Debian's etcd is past its end of life. Supported releases differ in their permissions, alarms and responses. */
 const ETCD = { module: 'go.etcd.io/etcd/server/v3', version: 'v3.6.17' };

@@ -5,9 +5,9 @@
  * failure always repeats. A message that is never delivered is as good as lost, so losses are counted only because they
  * make room for other messages.
  */
-import { exploreAll } from '../exploration/explore-all.js';
-import type { SearchResult } from '../exploration/search.js';
-import type { Gate } from './gate.js';
+import { exploreAll } from '../exploration/explore-all.ts';
+import type { SearchResult } from '../exploration/search.ts';
+import type { Gate } from './gate.ts';
 
 const AIMED_STATES = { quick: 200_000, full: 2_000_000, long: 50_000_000 };
 /** The limit for each scenario. Most end before it, within their bounds. */

@@ -2,8 +2,8 @@
  * One gate in a process of its own, started by `main.ts`. The address of its module and its options are arguments, and
  * its output is sent as messages. A gate that throws is reported as one that did not run.
  */
-import { killTestProcesses } from '../support/runner/test-process.js';
-import type { Gate, GateRow, Size } from './gate.js';
+import { killTestProcesses } from '../support/runner/test-process.ts';
+import type { Gate, GateRow, Size } from './gate.ts';
 
 /** Messages from the process. `rows` is the last one. */
 export type GateMessage =

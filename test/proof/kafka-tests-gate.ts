@@ -2,8 +2,8 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { DEFAULT_LANES, runKafkaTests } from '../kafka-tests/run.js';
-import type { Gate } from './gate.js';
+import { DEFAULT_LANES, runKafkaTests } from '../kafka-tests/run.ts';
+import type { Gate } from './gate.ts';
 
 /** One short class of each suite. */
 const QUICK_CLASSES = [

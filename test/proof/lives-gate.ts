@@ -2,9 +2,9 @@
  * Clusters are started again and again, and one node is killed and restarted. The cluster must always be usable, and
  * nothing may be left behind.
  */
-import { manyStarts } from '../cluster/hosts/many-starts.js';
-import { restartCycles } from '../cluster/hosts/restart-cycles.js';
-import type { Gate, GateOptions, GateRow } from './gate.js';
+import { manyStarts } from '../cluster/hosts/many-starts.ts';
+import { restartCycles } from '../cluster/hosts/restart-cycles.ts';
+import type { Gate, GateOptions, GateRow } from './gate.ts';
 
 export const gate: Gate = async (options) => {
   options.progress('clusters started and stopped');

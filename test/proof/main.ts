@@ -9,12 +9,12 @@ import { availableParallelism, cpus } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { coloursFor } from '../../src/cli/output/screen.js';
-import { table } from '../../src/cli/output/tables.js';
-import { repositoryRoot } from '../support/project/repository.js';
-import type { GateRow, Size } from './gate.js';
-import { digestOfCode, PassedGates } from './passed-gates.js';
-import { runGate, stopGates } from './run-gate.js';
+import { coloursFor } from '../../src/cli/output/screen.ts';
+import { table } from '../../src/cli/output/tables.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
+import type { GateRow, Size } from './gate.ts';
+import { digestOfCode, PassedGates } from './passed-gates.ts';
+import { runGate, stopGates } from './run-gate.ts';
 
 interface GatePlan {
   /** The name in its file name, `NAME-gate.ts`. */

@@ -2,8 +2,8 @@
  * G12: mutated frames, records, segments, snapshots, operations and files. Each is refused by name or accepted
  * correctly.
  */
-import { tryInputs } from '../malformed/campaign.js';
-import type { Gate } from './gate.js';
+import { tryInputs } from '../malformed/campaign.ts';
+import type { Gate } from './gate.ts';
 
 const MIB = 1024 * 1024;
 const SEED = 1;

@@ -1,6 +1,6 @@
 /** The files that are marked for the proof or have a full form, and belong to no other gate. */
-import type { Gate } from './gate.js';
-import { markedFiles, runTests } from './run-tests.js';
+import type { Gate } from './gate.ts';
+import { markedFiles, runTests } from './run-tests.ts';
 
 export const gate: Gate = async (options) => {
   const run = { runner: '../run.js', words: markedFiles('marked', options.size) };

@@ -1,6 +1,6 @@
 /** The long tests of the packages, of their publication, and of the launchers. */
-import type { Gate } from './gate.js';
-import { markedFiles, runTests } from './run-tests.js';
+import type { Gate } from './gate.ts';
+import { markedFiles, runTests } from './run-tests.ts';
 
 export const gate: Gate = async (options) => {
   const run = { runner: '../run.js', words: markedFiles('packages', options.size) };

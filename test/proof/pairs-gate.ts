@@ -1,8 +1,8 @@
 /** Generated pairs of tests: after a clear or a reset, the second must get the results that it gets alone. */
-import { withBusyCpu } from '../clients/copiers/busy-cpu.js';
-import { checkReal, checkSimulated } from '../pairs/reports.js';
-import type { Gate, GateRow } from './gate.js';
-import { inThread } from './in-thread.js';
+import { withBusyCpu } from '../clients/copiers/busy-cpu.ts';
+import { checkReal, checkSimulated } from '../pairs/reports.ts';
+import type { Gate, GateRow } from './gate.ts';
+import { inThread } from './in-thread.ts';
 
 const REPORTS = import.meta.resolve('../pairs/reports.js');
 const PAIRS = {

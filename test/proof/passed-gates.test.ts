@@ -3,11 +3,11 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { findTestFiles } from '../test-files.js';
-import type { Size } from './gate.js';
-import { digestOfCode, PassedGates } from './passed-gates.js';
-import { markedFiles } from './run-tests.js';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { findTestFiles } from '../test-files.ts';
+import type { Size } from './gate.ts';
+import { digestOfCode, PassedGates } from './passed-gates.ts';
+import { markedFiles } from './run-tests.ts';
 
 const test = suite('a proof that goes on');
 const row = (passed: boolean) => ({ gate: 'G1', goal: '', reached: '', anchor: '', passed });

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import type { GateRow, Size } from './gate.js';
+import type { GateRow, Size } from './gate.ts';
 
 const SOURCES = ['src', 'actors', 'bench', 'test'];
 

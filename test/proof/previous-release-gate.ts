@@ -6,15 +6,15 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { must } from '../../src/base/errors/assert.js';
-import { IN_FULL } from '../support/in-full.js';
-import { runProgram } from '../support/project/installed-package.js';
-import { listTrackedFiles, repositoryRoot } from '../support/project/repository.js';
-import { runSideBySide } from '../support/runner/side-by-side.js';
-import { makePackagesFolder, PACKAGES, runTestFiles, type TestReport } from '../support/runner/test-process.js';
-import { findTestFiles } from '../test-files.js';
-import type { Gate, GateOptions } from './gate.js';
-import { INTENDED_CHANGES } from './intended-changes.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { IN_FULL } from '../support/in-full.ts';
+import { runProgram } from '../support/project/installed-package.ts';
+import { listTrackedFiles, repositoryRoot } from '../support/project/repository.ts';
+import { runSideBySide } from '../support/runner/side-by-side.ts';
+import { makePackagesFolder, PACKAGES, runTestFiles, type TestReport } from '../support/runner/test-process.ts';
+import { findTestFiles } from '../test-files.ts';
+import type { Gate, GateOptions } from './gate.ts';
+import { INTENDED_CHANGES } from './intended-changes.ts';
 
 const PREVIOUS_RELEASE = '2efaee36';
 /** The last two name pages of the manual, which a later release can add or move. */

@@ -1,6 +1,6 @@
 /** K1: generated Kafka requests in every version of every API. None ends a broker or stays without a response. */
-import { fuzzBroker } from '../malformed/kafka-campaign.js';
-import type { Gate } from './gate.js';
+import { fuzzBroker } from '../malformed/kafka-campaign.ts';
+import type { Gate } from './gate.ts';
 
 export const gate: Gate = async ({ size, progress, tell }) => {
   const seeds = { quick: 1, full: 4, long: 200 }[size];

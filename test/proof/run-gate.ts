@@ -1,10 +1,10 @@
 /** Starts one gate as a process, under a watchdog, and forwards its messages. */
 import { fork, type ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { pause, within } from '../support/runtime/pause.js';
-import { inTypeScript } from '../support/runner/test-process.js';
-import type { GateMessage } from './gate-process.js';
-import type { GateOptions, GateRow } from './gate.js';
+import { pause, within } from '../support/runtime/pause.ts';
+import { inTypeScript } from '../support/runner/test-process.ts';
+import type { GateMessage } from './gate-process.ts';
+import type { GateOptions, GateRow } from './gate.ts';
 
 export interface GateRun extends GateOptions {
   /** The name in its file name, `NAME-gate.ts`. */

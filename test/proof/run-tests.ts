@@ -6,9 +6,9 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { IN_FULL } from '../support/in-full.js';
-import { findTestFiles } from '../test-files.js';
-import type { GateOptions, GateRow, Size } from './gate.js';
+import { IN_FULL } from '../support/in-full.ts';
+import { findTestFiles } from '../test-files.ts';
+import type { GateOptions, GateRow, Size } from './gate.ts';
 
 export interface TestRun extends Pick<GateRow, 'gate' | 'goal'> {
   /** Relative to this folder. */

@@ -1,10 +1,10 @@
 /** S1: malformed requests to the HTTP service. Each is refused, the cluster does not change, and memory is bounded. */
 import { isDeepStrictEqual } from 'node:util';
-import { startCluster } from '../../src/index.js';
-import { sendMalformed } from '../service/http/malformed-campaign.js';
-import { registerBrokers } from '../support/clusters.js';
-import { heldBytes } from '../support/runtime/memory.js';
-import type { Gate } from './gate.js';
+import { startCluster } from '../../src/index.ts';
+import { sendMalformed } from '../service/http/malformed-campaign.ts';
+import { registerBrokers } from '../support/clusters.ts';
+import { heldBytes } from '../support/runtime/memory.ts';
+import type { Gate } from './gate.ts';
 
 const MIB = 1024 * 1024;
 const MAX_EXTRA_MIB = 64;

@@ -2,13 +2,13 @@
  * G13 and G14: leader kills, and an isolated node in virtual time. The long run adds G14 with real
  * threads, and G15, the soak (`CONCLAVE_SOAK_MINUTES`, 60 by default).
  */
-import { defaultElectionTimeoutMs, leaderKilled, loseLeaders, type LossReport } from '../../bench/failover.js';
-import { quantile } from '../../bench/report/figure.js';
-import { isolateNode } from '../soak/isolated-node.js';
-import { endureIsolation, STABILITY_CASES, type Stability } from '../soak/leader-stability.js';
-import { soak } from '../soak/soak.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import type { Gate, GateOptions, GateRow } from './gate.js';
+import { defaultElectionTimeoutMs, leaderKilled, loseLeaders, type LossReport } from '../../bench/failover.ts';
+import { quantile } from '../../bench/report/figure.ts';
+import { isolateNode } from '../soak/isolated-node.ts';
+import { endureIsolation, STABILITY_CASES, type Stability } from '../soak/leader-stability.ts';
+import { soak } from '../soak/soak.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import type { Gate, GateOptions, GateRow } from './gate.ts';
 
 const KILLS = { quick: 20, full: 200, long: 5_000 };
 /** A round waits more than it works, so several clusters share the kills. */

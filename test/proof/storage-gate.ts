@@ -2,12 +2,12 @@
  * Storage: every damage to a log's tail, a crash at every disk call, and a cluster whose nodes and whose process are
  * killed again and again.
  */
-import { killAllUnderLoad } from '../cluster/hosts/all-killed.js';
-import { killProcessUnderLoad } from '../cluster/hosts/process-killed.js';
-import { crashAtEveryCall } from '../simulation/disk/every-disk-call.js';
-import { flipTail, truncateTail, zeroSectors } from '../consensus/storage/log-tail.js';
-import type { Gate, GateOptions, GateRow } from './gate.js';
-import { inThread } from './in-thread.js';
+import { killAllUnderLoad } from '../cluster/hosts/all-killed.ts';
+import { killProcessUnderLoad } from '../cluster/hosts/process-killed.ts';
+import { crashAtEveryCall } from '../simulation/disk/every-disk-call.ts';
+import { flipTail, truncateTail, zeroSectors } from '../consensus/storage/log-tail.ts';
+import type { Gate, GateOptions, GateRow } from './gate.ts';
+import { inThread } from './in-thread.ts';
 
 const LOG_TAIL = import.meta.resolve('../consensus/storage/log-tail.js');
 const EVERY_CALL = import.meta.resolve('../simulation/disk/every-disk-call.js');

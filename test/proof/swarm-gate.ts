@@ -2,13 +2,13 @@
  * Swarm simulation (G1, G2, G3, G4, G7): whole clusters under random faults on a virtual clock, with the shipped core,
  * log and state machines. It runs until the goals are reached.
  */
-import { replayCommand } from '../../src/simulation/command/replay.js';
-import { runSwarm } from '../../src/simulation/command/threads.js';
-import { FAULT_KINDS } from '../../src/simulation/faults.js';
-import { simulateSeed } from '../../src/simulation/seed.js';
-import { shrink } from '../../src/simulation/shrink.js';
-import { checksRun, type Totals } from '../../src/simulation/totals.js';
-import type { Gate, GateOptions, GateRow } from './gate.js';
+import { replayCommand } from '../../src/simulation/command/replay.ts';
+import { runSwarm } from '../../src/simulation/command/threads.ts';
+import { FAULT_KINDS } from '../../src/simulation/faults.ts';
+import { simulateSeed } from '../../src/simulation/seed.ts';
+import { shrink } from '../../src/simulation/shrink.ts';
+import { checksRun, type Totals } from '../../src/simulation/totals.ts';
+import type { Gate, GateOptions, GateRow } from './gate.ts';
 
 const GOALS = {
   quick: { seeds: 600, events: 10e6, from: 1 },

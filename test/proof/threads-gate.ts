@@ -5,9 +5,9 @@
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { examineSeed, nodesOf, type ExaminedRun } from '../linearizability/examined-run.js';
-import { FAULTS_A_RUN } from '../linearizability/run.js';
-import type { Gate, GateOptions, GateRow } from './gate.js';
+import { examineSeed, nodesOf, type ExaminedRun } from '../linearizability/examined-run.ts';
+import { FAULTS_A_RUN } from '../linearizability/run.ts';
+import type { Gate, GateOptions, GateRow } from './gate.ts';
 
 interface Goal {
   readonly runs: number;

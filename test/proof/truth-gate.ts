@@ -1,7 +1,7 @@
 /** Generated services that know what they did: each verdict of a drill and each statement of a report must be true. */
-import type { Checked } from '../drill/generated/checked.js';
-import { checkCommands, checkFaults, checkMistakes, summaryOf, textOf } from '../drill/generated/oracle.js';
-import type { Gate } from './gate.js';
+import type { Checked } from '../drill/generated/checked.ts';
+import { checkCommands, checkFaults, checkMistakes, summaryOf, textOf } from '../drill/generated/oracle.ts';
+import type { Gate } from './gate.ts';
 
 const RUNS = {
   quick: { faults: 12, programs: 6, mistakes: 14 },

@@ -1,7 +1,7 @@
 /** Every test of `test/windows`, with the programs for Windows in Wine. */
-import { findTestFiles } from '../test-files.js';
-import type { Gate } from './gate.js';
-import { markedFiles, runTests } from './run-tests.js';
+import { findTestFiles } from '../test-files.ts';
+import type { Gate } from './gate.ts';
+import { markedFiles, runTests } from './run-tests.ts';
 
 export const gate: Gate = async (options) => {
   const all = findTestFiles().flatMap(({ path }) => (path.startsWith('windows/') ? [`test/${path}`] : []));

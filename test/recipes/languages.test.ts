@@ -14,18 +14,18 @@ import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
-import { findFreePorts } from '../../bench/peers/free-ports.js';
-import { must } from '../../src/base/errors/assert.js';
-import { download, installWithPip, lacks } from '../support/project/downloads.js';
+import { findFreePorts } from '../../bench/peers/free-ports.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import { download, installWithPip, lacks } from '../support/project/downloads.ts';
 import {
   installPackage,
   packed,
   runProgram,
   type InstalledPackage,
   type Output,
-} from '../support/project/installed-package.js';
-import { readCodeBlocks } from '../support/project/pages.js';
-import { repositoryRoot } from '../support/project/repository.js';
+} from '../support/project/installed-package.ts';
+import { readCodeBlocks } from '../support/project/pages.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 const test = suite('recipes for other languages');
 let place: InstalledPackage | undefined;

@@ -7,11 +7,11 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inRepository } from '../launchers/programs.js';
-import { mainFile } from '../support/cli/command.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { runProgram } from '../support/project/installed-package.js';
-import { isInFull } from '../support/in-full.js';
+import { inRepository } from '../launchers/programs.ts';
+import { mainFile } from '../support/cli/command.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { runProgram } from '../support/project/installed-package.ts';
+import { isInFull } from '../support/in-full.ts';
 
 const FOLDER = inRepository('test/recipes/manual');
 

@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checkRaftScenarios, checkScenarios } from '../launchers/node/expected-output.js';
-import { isInFull } from '../support/in-full.js';
-import { runProgram, type Output } from '../support/project/installed-package.js';
-import { repositoryRoot } from '../support/project/repository.js';
+import { checkRaftScenarios, checkScenarios } from '../launchers/node/expected-output.ts';
+import { isInFull } from '../support/in-full.ts';
+import { runProgram, type Output } from '../support/project/installed-package.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 const root = fileURLToPath(repositoryRoot);
 const node = (...words: string[]): Promise<Output> => runProgram(root, process.execPath, words);

@@ -6,11 +6,11 @@ import { Session } from 'node:inspector/promises';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../src/base/errors/errors.js';
-import { createActorSystem, linkLifetimes, type Actor, type ActorSystem } from '../../src/runtime/actor-system.js';
-import { eventually, withDeadline } from '../support/deadline.js';
-import { countOpenHandles, countWorkerThreads } from '../support/runtime/threads.js';
-import type { ClusterActors } from '../../src/cluster/hosts/cluster-actors.js';
+import { ClusterError } from '../../src/base/errors/errors.ts';
+import { createActorSystem, linkLifetimes, type Actor, type ActorSystem } from '../../src/runtime/actor-system.ts';
+import { eventually, withDeadline } from '../support/deadline.ts';
+import { countOpenHandles, countWorkerThreads } from '../support/runtime/threads.ts';
+import type { ClusterActors } from '../../src/cluster/hosts/cluster-actors.ts';
 
 const TIMEOUT_MS = 60_000;
 

@@ -5,12 +5,12 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { median } from '../../bench/report/figure.js';
-import { must } from '../../src/base/errors/assert.js';
-import { startHost } from '../../src/cluster/start-cluster.js';
-import { ClusterError, type MetadataStore } from '../../src/index.js';
-import { equalState, leaderAndFollowers, registerBrokers } from '../support/clusters.js';
-import { eventually } from '../support/deadline.js';
+import { median } from '../../bench/report/figure.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import { startHost } from '../../src/cluster/start-cluster.ts';
+import { ClusterError, type MetadataStore } from '../../src/index.ts';
+import { equalState, leaderAndFollowers, registerBrokers } from '../support/clusters.ts';
+import { eventually } from '../support/deadline.ts';
 
 const CLIENTS = 256;
 /** Until then the queues for the paused nodes fill up to their limits, and the heaps grow to their size. */

@@ -7,9 +7,9 @@ import { promisify } from 'node:util';
 import { Script } from 'node:vm';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createBundleLoader } from '../../src/runtime/code-cache.js';
-import { eventually } from '../support/deadline.js';
-import { repositoryRoot } from '../support/project/repository.js';
+import { createBundleLoader } from '../../src/runtime/code-cache.ts';
+import { eventually } from '../support/deadline.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 const folder = fs.mkdtempSync(join(tmpdir(), 'conclave-code-cache-'));
 const cache = join(folder, 'cache');

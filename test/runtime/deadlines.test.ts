@@ -1,8 +1,8 @@
 /** Named timers behind one `setTimeout`. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createDeadlines } from '../../src/runtime/deadlines.js';
-import { withDeadline } from '../support/deadline.js';
+import { createDeadlines } from '../../src/runtime/deadlines.ts';
+import { withDeadline } from '../support/deadline.ts';
 
 const TIMEOUT_MS = 5_000;
 

@@ -6,8 +6,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { installRuntime } from '../support/project/downloads.js';
-import { installPackage, runProgram } from '../support/project/installed-package.js';
+import { installRuntime } from '../support/project/downloads.ts';
+import { installPackage, runProgram } from '../support/project/installed-package.ts';
 
 const PROGRAM = `
   import { startCluster } from 'conclave';

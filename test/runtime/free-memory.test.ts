@@ -1,7 +1,7 @@
 /** Buffers are freed at once, but only those that nothing else can share. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { freeMemory } from '../../src/runtime/free-memory.js';
+import { freeMemory } from '../../src/runtime/free-memory.ts';
 
 const LARGE = 1024 * 1024;
 

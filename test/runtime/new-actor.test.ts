@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withDataDir } from '../support/storage/data-dirs.js';
+import { withDataDir } from '../support/storage/data-dirs.ts';
 
 const test = suite('a new actor');
 const root = fileURLToPath(new URL('../../../', import.meta.url));

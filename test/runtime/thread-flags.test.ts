@@ -6,9 +6,9 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { threadOptions } from '../../src/runtime/thread-flags.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { runProgram } from '../support/project/installed-package.js';
+import { threadOptions } from '../../src/runtime/thread-flags.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { runProgram } from '../support/project/installed-package.ts';
 
 const test = suite('flags of threads');
 

@@ -1,7 +1,7 @@
 /** The threads of a cluster leave the output streams of the process alone. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withCluster } from '../support/clusters.js';
+import { withCluster } from '../support/clusters.ts';
 
 const test = suite('output of threads');
 

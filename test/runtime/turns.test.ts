@@ -1,7 +1,7 @@
 /** A port's messages keep their order, and leave room for the thread's other work. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Turns } from '../../src/runtime/turns.js';
+import { Turns } from '../../src/runtime/turns.ts';
 
 test('work beyond a turn waits for the next one, in order, until it is cleared', () => {
   let nowMs = 0;

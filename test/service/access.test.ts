@@ -1,7 +1,7 @@
 /** Which names of the service need a token. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { findAccessProblem } from '../../src/service/access.js';
+import { findAccessProblem } from '../../src/service/access.ts';
 
 const NAMES = { host: 'host', token: 'token', callToken: 'callToken', allowedHosts: 'allowedHosts' };
 

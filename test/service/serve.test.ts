@@ -5,12 +5,12 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connectStateMachine, connectStore, type Cluster } from '../../src/index.js';
-import { serve, type ServeOptions } from '../../src/service/serve.js';
-import { withCluster } from '../support/clusters.js';
-import { eventually } from '../support/deadline.js';
-import { onEtcd } from '../support/etcd/stores-in-etcd.js';
-import { asOneTest } from '../support/fixtures.js';
+import { connectStateMachine, connectStore, type Cluster } from '../../src/index.ts';
+import { serve, type ServeOptions } from '../../src/service/serve.ts';
+import { withCluster } from '../support/clusters.ts';
+import { eventually } from '../support/deadline.ts';
+import { onEtcd } from '../support/etcd/stores-in-etcd.ts';
+import { asOneTest } from '../support/fixtures.ts';
 
 const test = suite('serve()');
 const withEtcd = onEtcd(test, 'serve() on etcd');

@@ -7,8 +7,8 @@ import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readArguments } from '../../src/simulation/command/arguments.js';
-import { replayCommand } from '../../src/simulation/command/replay.js';
+import { readArguments } from '../../src/simulation/command/arguments.ts';
+import { replayCommand } from '../../src/simulation/command/replay.ts';
 
 const test = suite('simulate command');
 

@@ -4,12 +4,12 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { simulate as simulateSeed } from '../../src/simulation/simulation.js';
-import { simulate } from '../../src/simulation/testing.js';
-import { DefinitionWorkload } from '../../src/simulation/workloads/user-definition.js';
-import { isInFull } from '../support/in-full.js';
-import { warningsOf } from '../support/warnings.js';
-import { CORRECT_SERVICES, notesOf } from './correct-services.js';
+import { simulate as simulateSeed } from '../../src/simulation/simulation.ts';
+import { simulate } from '../../src/simulation/testing.ts';
+import { DefinitionWorkload } from '../../src/simulation/workloads/user-definition.ts';
+import { isInFull } from '../support/in-full.ts';
+import { warningsOf } from '../support/warnings.ts';
+import { CORRECT_SERVICES, notesOf } from './correct-services.ts';
 
 const test = suite('correct services in the simulator');
 /** By the size of an entry: the number of seeds in full. */

@@ -1,8 +1,8 @@
 /** Correct definitions of different kinds, each with invariants or postconditions that hold. */
 import { ok } from 'node:assert/strict';
-import type { SimulateDefinitionOptions } from '../../src/simulation/testing.js';
-import type { StateMachineDefinition } from '../../src/definitions/definition.js';
-import { defineStateMachine } from '../../src/definitions/state-machine.js';
+import type { SimulateDefinitionOptions } from '../../src/simulation/testing.ts';
+import type { StateMachineDefinition } from '../../src/definitions/definition.ts';
+import { defineStateMachine } from '../../src/definitions/state-machine.ts';
 
 const NAMES = ['ann', 'bob', 'cem', 'dee'];
 const LEASE_MS = 60_000;

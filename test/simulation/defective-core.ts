@@ -6,9 +6,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { assert } from '../../src/base/errors/assert.js';
-import type { Found, search, Search } from './detectors/search.js';
-import type { SeededDefect } from './seeded-defect.js';
+import { assert } from '../../src/base/errors/assert.ts';
+import type { Found, search, Search } from './detectors/search.ts';
+import type { SeededDefect } from './seeded-defect.ts';
 
 const ENTRY = 'test/simulation/detectors/search.js';
 const IMPORT = /(?<=(?:from |import\(?\s*)')\.[^']+\.js/g;

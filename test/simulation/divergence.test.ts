@@ -5,11 +5,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { simulateDivergence } from '../../src/simulation/seed.js';
-import { isInFull } from '../support/in-full.js';
-import { searchDefect } from './defective-core.js';
-import { SEEDED_DEFECTS } from './seeded-defects.js';
-import { resultsInTable } from './seeded-table.js';
+import { simulateDivergence } from '../../src/simulation/seed.ts';
+import { isInFull } from '../support/in-full.ts';
+import { searchDefect } from './defective-core.ts';
+import { SEEDED_DEFECTS } from './seeded-defects.ts';
+import { resultsInTable } from './seeded-table.ts';
 
 const test = suite('the simulation of replicas that differ');
 const SEEDS = isInFull ? 300 : 20;

@@ -1,13 +1,13 @@
 /** When a process takes over the claim of an upload, and when it must not upload its state. In virtual time. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { put, unconditional, type KvOperation } from '../../src/etcd/log/kv.js';
-import { decodeUploadClaim, encodeHashes, encodeUploadClaim, hashesKey, keys } from '../../src/etcd/log/layout.js';
-import { createRandom } from '../../src/base/random/random.js';
-import { EtcdModel } from './detectors/etcd/etcd-model.js';
-import { writerOf } from './detectors/etcd/log-process.js';
-import { ReplicaProcess } from './detectors/etcd/replica-process.js';
-import { VirtualTime } from './detectors/etcd/virtual-time.js';
+import { put, unconditional, type KvOperation } from '../../src/etcd/log/kv.ts';
+import { decodeUploadClaim, encodeHashes, encodeUploadClaim, hashesKey, keys } from '../../src/etcd/log/layout.ts';
+import { createRandom } from '../../src/base/random/random.ts';
+import { EtcdModel } from './detectors/etcd/etcd-model.ts';
+import { writerOf } from './detectors/etcd/log-process.ts';
+import { ReplicaProcess } from './detectors/etcd/replica-process.ts';
+import { VirtualTime } from './detectors/etcd/virtual-time.ts';
 
 const test = suite('claims of uploads');
 const FAULTS = { delayMs: 2, watchDelayMs: 2, slowRate: 0, lossRate: 0, watchCutRate: 0, watchLossRate: 0 };

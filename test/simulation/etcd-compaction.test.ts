@@ -1,14 +1,14 @@
 /** When the history of keys in etcd is compacted, in virtual time and without etcd. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { EtcdLogInput } from '../../src/etcd/log/inputs.js';
-import { EtcdLog } from '../../src/etcd/log/etcd-log.js';
-import { get, unconditional, type TxnResult } from '../../src/etcd/log/kv.js';
-import { decodeCompactionRecord, keys } from '../../src/etcd/log/layout.js';
-import { Maintenance } from '../../src/etcd/log/maintenance.js';
-import { Outbox, type EtcdLogEffect } from '../../src/etcd/log/outbox.js';
-import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.js';
-import { EtcdModel } from './detectors/etcd/etcd-model.js';
+import type { EtcdLogInput } from '../../src/etcd/log/inputs.ts';
+import { EtcdLog } from '../../src/etcd/log/etcd-log.ts';
+import { get, unconditional, type TxnResult } from '../../src/etcd/log/kv.ts';
+import { decodeCompactionRecord, keys } from '../../src/etcd/log/layout.ts';
+import { Maintenance } from '../../src/etcd/log/maintenance.ts';
+import { Outbox, type EtcdLogEffect } from '../../src/etcd/log/outbox.ts';
+import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.ts';
+import { EtcdModel } from './detectors/etcd/etcd-model.ts';
 
 const test = suite('compaction of the history in etcd');
 

@@ -4,9 +4,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { searchDefect } from './defective-core.js';
-import { SEEDED_DEFECTS } from './seeded-defects.js';
-import { resultsInTable } from './seeded-table.js';
+import { searchDefect } from './defective-core.ts';
+import { SEEDED_DEFECTS } from './seeded-defects.ts';
+import { resultsInTable } from './seeded-table.ts';
 
 const test = suite('the simulations of etcd');
 

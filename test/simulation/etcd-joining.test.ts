@@ -1,13 +1,13 @@
 /** A process joins the log in etcd while that is being trimmed, with a model of etcd. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { EtcdLog } from '../../src/etcd/log/etcd-log.js';
-import type { EtcdLogInput } from '../../src/etcd/log/inputs.js';
-import { put, unconditional, type KvOperation, type TxnResult } from '../../src/etcd/log/kv.js';
-import { chunkKey, encodeBatch, encodeHead, encodeSnapshotRecord, keys, logKey } from '../../src/etcd/log/layout.js';
-import { must } from '../../src/base/errors/assert.js';
-import { EtcdModel } from './detectors/etcd/etcd-model.js';
-import { packTexts } from './detectors/etcd/store-double.js';
+import { EtcdLog } from '../../src/etcd/log/etcd-log.ts';
+import type { EtcdLogInput } from '../../src/etcd/log/inputs.ts';
+import { put, unconditional, type KvOperation, type TxnResult } from '../../src/etcd/log/kv.ts';
+import { chunkKey, encodeBatch, encodeHead, encodeSnapshotRecord, keys, logKey } from '../../src/etcd/log/layout.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import { EtcdModel } from './detectors/etcd/etcd-model.ts';
+import { packTexts } from './detectors/etcd/store-double.ts';
 
 const test = suite('joining the log in etcd');
 

@@ -4,10 +4,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.js';
-import { headAfter, type LogBatch, UnreadableLog } from '../../src/etcd/log/layout.js';
-import { LogTail } from '../../src/etcd/log/log-tail.js';
-import { createRandom, drawInteger, type Random } from '../../src/base/random/random.js';
+import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.ts';
+import { headAfter, type LogBatch, UnreadableLog } from '../../src/etcd/log/layout.ts';
+import { LogTail } from '../../src/etcd/log/log-tail.ts';
+import { createRandom, drawInteger, type Random } from '../../src/base/random/random.ts';
 
 const test = suite('tail of the log in etcd');
 const SEEDS = 200;

@@ -6,8 +6,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { shareLog, type LogFigures } from './detectors/etcd-log.js';
-import { isInFull } from '../support/in-full.js';
+import { shareLog, type LogFigures } from './detectors/etcd-log.ts';
+import { isInFull } from '../support/in-full.ts';
 
 const SEEDS = isInFull ? 250 : 30;
 

@@ -5,8 +5,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { saveSnapshots, type SnapshotFigures } from './detectors/etcd-snapshots.js';
-import { isInFull } from '../support/in-full.js';
+import { saveSnapshots, type SnapshotFigures } from './detectors/etcd-snapshots.ts';
+import { isInFull } from '../support/in-full.ts';
 
 const test = suite('snapshots in etcd, simulated');
 const SEEDS = isInFull ? 1_000 : 40;

@@ -1,15 +1,15 @@
 /** Processes compete to append to one log in etcd, in virtual time. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { EtcdLog } from '../../src/etcd/log/etcd-log.js';
-import type { EtcdLogInput } from '../../src/etcd/log/inputs.js';
-import type { KeyChange, TxnResult } from '../../src/etcd/log/kv.js';
-import type { EtcdLogEffect } from '../../src/etcd/log/outbox.js';
-import { createRandom, drawFraction } from '../../src/base/random/random.js';
-import { EtcdModel } from './detectors/etcd/etcd-model.js';
-import { writerOf } from './detectors/etcd/log-process.js';
-import { packTexts } from './detectors/etcd/store-double.js';
-import { Lane, VirtualTime } from './detectors/etcd/virtual-time.js';
+import { EtcdLog } from '../../src/etcd/log/etcd-log.ts';
+import type { EtcdLogInput } from '../../src/etcd/log/inputs.ts';
+import type { KeyChange, TxnResult } from '../../src/etcd/log/kv.ts';
+import type { EtcdLogEffect } from '../../src/etcd/log/outbox.ts';
+import { createRandom, drawFraction } from '../../src/base/random/random.ts';
+import { EtcdModel } from './detectors/etcd/etcd-model.ts';
+import { writerOf } from './detectors/etcd/log-process.ts';
+import { packTexts } from './detectors/etcd/store-double.ts';
+import { Lane, VirtualTime } from './detectors/etcd/virtual-time.ts';
 
 const test = suite('turns to append in etcd');
 

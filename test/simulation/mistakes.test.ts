@@ -4,12 +4,12 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError, startCluster, type Cluster } from '../../src/index.js';
-import { simulate } from '../../src/simulation/testing.js';
-import { equalState, leaderAndFollowers, withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { eventually } from '../support/deadline.js';
-import { createMistaken, type Mistake } from '../support/machines/mistaken-machine.js';
+import { ClusterError, startCluster, type Cluster } from '../../src/index.ts';
+import { simulate } from '../../src/simulation/testing.ts';
+import { equalState, leaderAndFollowers, withCluster } from '../support/clusters.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { eventually } from '../support/deadline.ts';
+import { createMistaken, type Mistake } from '../support/machines/mistaken-machine.ts';
 
 const test = suite("mistakes in a user's state machine");
 

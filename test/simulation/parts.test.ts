@@ -1,9 +1,9 @@
 /** The parts of the simulator: the order of events, the disk after a crash, overlapping cuts. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createRandom, drawInteger } from '../../src/base/random/random.js';
-import { packPayloads } from '../../src/consensus/raft/entries.js';
-import type { Persist } from '../../src/consensus/raft/messages.js';
+import { createRandom, drawInteger } from '../../src/base/random/random.ts';
+import { packPayloads } from '../../src/consensus/raft/entries.ts';
+import type { Persist } from '../../src/consensus/raft/messages.ts';
 import {
   createDisk,
   lastSyncedIndex,
@@ -12,11 +12,11 @@ import {
   settle,
   sync,
   write,
-} from '../../src/simulation/disk/disk.js';
-import { createEventQueue, happenNext, schedule } from '../../src/simulation/event-queue.js';
-import { emptySnapshot } from '../../src/simulation/machine.js';
-import { createNetwork, cutDirections, joinDirections, transmit } from '../../src/simulation/network.js';
-import { drawPlan } from '../../src/simulation/plan.js';
+} from '../../src/simulation/disk/disk.ts';
+import { createEventQueue, happenNext, schedule } from '../../src/simulation/event-queue.ts';
+import { emptySnapshot } from '../../src/simulation/machine.ts';
+import { createNetwork, cutDirections, joinDirections, transmit } from '../../src/simulation/network.ts';
+import { drawPlan } from '../../src/simulation/plan.ts';
 
 const test = suite("the simulator's parts");
 

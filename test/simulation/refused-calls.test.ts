@@ -1,9 +1,9 @@
 /** `simulate()` with a definition's `args`. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { simulate } from '../../src/simulation/testing.js';
-import { hotel } from '../support/machines/hotel-machine.js';
-import { warningsOf } from '../support/warnings.js';
+import { simulate } from '../../src/simulation/testing.ts';
+import { hotel } from '../support/machines/hotel-machine.ts';
+import { warningsOf } from '../support/warnings.ts';
 
 const test = suite('simulated calls with schemas');
 

@@ -5,10 +5,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Check } from '../../src/simulation/checks/violation.js';
-import { simulateSeed } from '../../src/simulation/seed.js';
-import { searchDefect } from './defective-core.js';
-import type { SeededDefect } from './seeded-defect.js';
+import type { Check } from '../../src/simulation/checks/violation.ts';
+import { simulateSeed } from '../../src/simulation/seed.ts';
+import { searchDefect } from './defective-core.ts';
+import type { SeededDefect } from './seeded-defect.ts';
 
 /** `file`, `text` and `replacement` undo the fix. */
 interface Regression extends Pick<SeededDefect, 'name' | 'file' | 'text' | 'replacement'> {

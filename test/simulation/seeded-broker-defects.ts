@@ -1,5 +1,5 @@
 /** Known defects of Kafka's replication, most of them with their numbers in Kafka's tracker. */
-import type { SeededDefect } from './seeded-defect.js';
+import type { SeededDefect } from './seeded-defect.ts';
 
 /** By row, file, text and replacement. */
 const defects: readonly Omit<SeededDefect, 'detector'>[] = [

@@ -1,7 +1,7 @@
 /**
  * Known ways to get a control plane wrong: sessions of brokers, leaders of partitions, and checks of epochs.
  */
-import type { SeededDefect } from './seeded-defect.js';
+import type { SeededDefect } from './seeded-defect.ts';
 
 export const CONTROLLER_DEFECTS: readonly SeededDefect[] = [
   {

@@ -2,7 +2,7 @@
  * A known way to get a replicated log wrong, as one change of the compiled code: file, exact text, replacement. The
  * text has to occur exactly once in the file as `tsc` emits it, so that the defect stays true.
  */
-import type { FileDurability } from '../../src/consensus/storage/storage.js';
+import type { FileDurability } from '../../src/consensus/storage/storage.ts';
 
 /** The detector that looks for the defect: see `detectors/search.ts`. */
 export type DetectorName =

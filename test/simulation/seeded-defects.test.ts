@@ -1,10 +1,10 @@
 /** Every defect can be planted, and the table of seeds matches the list. The gate `defects` searches for them. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { occurrences } from './defective-core.js';
-import { SEEDED_DEFECTS } from './seeded-defects.js';
-import { ROWS, ROWS_NOT_PLANTED } from './seeded-rows.js';
-import { readTable, resultsInTable, tableOf, WRITE_COMMAND } from './seeded-table.js';
+import { occurrences } from './defective-core.ts';
+import { SEEDED_DEFECTS } from './seeded-defects.ts';
+import { ROWS, ROWS_NOT_PLANTED } from './seeded-rows.ts';
+import { readTable, resultsInTable, tableOf, WRITE_COMMAND } from './seeded-table.ts';
 
 const test = suite('seeded defects');
 

@@ -1,6 +1,6 @@
 /** Known ways to get elections and terms wrong, each as a change of the compiled core; see `seeded-defect.ts`. */
-import { answersBeforeSync } from '../support/runtime/turn-order-defect.js';
-import type { SeededDefect } from './seeded-defect.js';
+import { answersBeforeSync } from '../support/runtime/turn-order-defect.ts';
+import type { SeededDefect } from './seeded-defect.ts';
 
 export const ELECTION_DEFECTS: readonly SeededDefect[] = [
   {

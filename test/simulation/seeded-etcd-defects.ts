@@ -2,7 +2,7 @@
  * Known ways to get a log in an external store wrong: missing conditions of transactions, and trust in outdated
  * information.
  */
-import type { SeededDefect } from './seeded-defect.js';
+import type { SeededDefect } from './seeded-defect.ts';
 
 const detector = 'etcd log';
 

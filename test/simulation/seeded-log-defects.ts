@@ -1,5 +1,5 @@
 /** Known ways to get the log, commit and snapshots wrong, each as a change of the compiled core. */
-import type { SeededDefect } from './seeded-defect.js';
+import type { SeededDefect } from './seeded-defect.ts';
 
 export const LOG_DEFECTS: readonly SeededDefect[] = [
   {

@@ -1,5 +1,5 @@
 /** Known ways to get membership, snapshots of it, and reads wrong, each as a change of the compiled core. */
-import type { SeededDefect } from './seeded-defect.js';
+import type { SeededDefect } from './seeded-defect.ts';
 
 export const MEMBERSHIP_DEFECTS: readonly SeededDefect[] = [
   {

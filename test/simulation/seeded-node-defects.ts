@@ -1,5 +1,5 @@
 /** Defects in what surrounds the Raft core: the node's four policies, its store, and the brokers' offset cache. */
-import type { SeededDefect } from './seeded-defect.js';
+import type { SeededDefect } from './seeded-defect.ts';
 
 const NODE = 'consensus/node/raft-node';
 const READS = 'consensus/node/pending-reads';

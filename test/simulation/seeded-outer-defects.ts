@@ -1,5 +1,5 @@
 /** Known ways to get the code around the core wrong: exactly-once, client, transport, metadata, arithmetic. */
-import type { SeededDefect } from './seeded-defect.js';
+import type { SeededDefect } from './seeded-defect.ts';
 
 export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {

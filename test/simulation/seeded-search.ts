@@ -1,10 +1,10 @@
 /** Searches for all defects in two threads. Each search has its own copy of the code. */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import type { Found } from './detectors/search.js';
-import type { SeededDefect } from './seeded-defect.js';
-import { SEEDED_DEFECTS } from './seeded-defects.js';
-import type { Results } from './seeded-table.js';
+import type { Found } from './detectors/search.ts';
+import type { SeededDefect } from './seeded-defect.ts';
+import { SEEDED_DEFECTS } from './seeded-defects.ts';
+import type { Results } from './seeded-table.ts';
 
 const THREADS = 2;
 

@@ -1,5 +1,5 @@
 /** Defects that seeds with a share group find, nearly all in its locks and its stored state. */
-import type { SeededDefect } from './seeded-defect.js';
+import type { SeededDefect } from './seeded-defect.ts';
 
 const defects: readonly (Omit<SeededDefect, 'detector' | 'row'> & { readonly row?: number })[] = [
   {

@@ -1,5 +1,5 @@
 /** Known ways to lose data that storage has promised to keep, each as a change of the compiled storage. */
-import type { SeededDefect } from './seeded-defect.js';
+import type { SeededDefect } from './seeded-defect.ts';
 
 const file = {
   writer: 'consensus/storage/log-writer',

@@ -4,10 +4,10 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { Found } from './detectors/search.js';
-import type { SeededDefect } from './seeded-defect.js';
-import { SEEDED_DEFECTS } from './seeded-defects.js';
-import { ROWS, ROWS_NOT_PLANTED } from './seeded-rows.js';
+import type { Found } from './detectors/search.ts';
+import type { SeededDefect } from './seeded-defect.ts';
+import { SEEDED_DEFECTS } from './seeded-defects.ts';
+import { ROWS, ROWS_NOT_PLANTED } from './seeded-rows.ts';
 
 /** By the defect's position in `SEEDED_DEFECTS`. */
 export type Results = readonly (Pick<Found, 'seeds' | 'check'> | null)[];

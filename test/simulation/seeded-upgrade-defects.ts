@@ -1,5 +1,5 @@
 /** Defects in the switch from one version of a definition to the next. */
-import type { SeededDefect } from './seeded-defect.js';
+import type { SeededDefect } from './seeded-defect.ts';
 
 const UPGRADE = { row: 101, file: 'definitions/replica', detector: 'upgrades' } as const;
 

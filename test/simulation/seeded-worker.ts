@@ -1,8 +1,8 @@
 /** A thread that searches one defect after the other, by their places in the list. */
 import { parentPort } from 'node:worker_threads';
-import { must } from '../../src/base/errors/assert.js';
-import { searchDefect } from './defective-core.js';
-import { SEEDED_DEFECTS } from './seeded-defects.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { searchDefect } from './defective-core.ts';
+import { SEEDED_DEFECTS } from './seeded-defects.ts';
 
 const port = must(parentPort, 'a worker thread');
 

@@ -5,13 +5,13 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { INVARIANTS } from '../../src/simulation/checks/violation.js';
-import { replayCommand } from '../../src/simulation/command/replay.js';
-import { FAULT_KINDS } from '../../src/simulation/faults.js';
-import { simulateSeed } from '../../src/simulation/seed.js';
-import { counts, type SimulationResult } from '../../src/simulation/simulation.js';
-import { addResult, checksRun, createTotals } from '../../src/simulation/totals.js';
-import { isInFull } from '../support/in-full.js';
+import { INVARIANTS } from '../../src/simulation/checks/violation.ts';
+import { replayCommand } from '../../src/simulation/command/replay.ts';
+import { FAULT_KINDS } from '../../src/simulation/faults.ts';
+import { simulateSeed } from '../../src/simulation/seed.ts';
+import { counts, type SimulationResult } from '../../src/simulation/simulation.ts';
+import { addResult, checksRun, createTotals } from '../../src/simulation/totals.ts';
+import { isInFull } from '../support/in-full.ts';
 
 const SEEDS = isInFull ? 30 : 12;
 /** Further seeds run only while a kind of fault or an invariant is missing. These have the rarest faults. */

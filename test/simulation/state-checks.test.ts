@@ -1,10 +1,10 @@
 /** A state that a check once mistook for a violation. It is built directly, since very few seeds reach it. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { hasSynced } from '../../src/simulation/checks/state-checks.js';
-import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.js';
-import { createDisk, sync, write, type Disk } from '../../src/simulation/disk/disk.js';
-import { emptySnapshot } from '../../src/simulation/machine.js';
+import { hasSynced } from '../../src/simulation/checks/state-checks.ts';
+import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.ts';
+import { createDisk, sync, write, type Disk } from '../../src/simulation/disk/disk.ts';
+import { emptySnapshot } from '../../src/simulation/machine.ts';
 
 const test = suite('state checks');
 

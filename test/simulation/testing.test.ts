@@ -4,9 +4,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { StateMachine } from '../../src/consensus/state-machine/state-machine.js';
-import { ClusterError } from '../../src/base/errors/errors.js';
-import { simulate, type SimulateOptions } from '../../src/simulation/testing.js';
+import type { StateMachine } from '../../src/consensus/state-machine/state-machine.ts';
+import { ClusterError } from '../../src/base/errors/errors.ts';
+import { simulate, type SimulateOptions } from '../../src/simulation/testing.ts';
 
 const test = suite('conclave/testing');
 

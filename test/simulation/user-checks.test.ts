@@ -4,9 +4,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { simulate, type Draw } from '../../src/simulation/testing.js';
-import { createMistaken, type Mistake } from '../support/machines/mistaken-machine.js';
-import { warningsOf } from '../support/warnings.js';
+import { simulate, type Draw } from '../../src/simulation/testing.ts';
+import { createMistaken, type Mistake } from '../support/machines/mistaken-machine.ts';
+import { warningsOf } from '../support/warnings.ts';
 
 const test = suite("the simulator's checks of a user's state machine");
 

@@ -1,8 +1,8 @@
 /** The test of `leader-stability.ts` with real threads and real time, while a client writes. */
-import { startCluster } from '../../src/index.js';
-import { must } from '../../src/base/errors/assert.js';
-import { eventually } from '../support/deadline.js';
-import type { Isolation, Stability } from './leader-stability.js';
+import { startCluster } from '../../src/index.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import { eventually } from '../support/deadline.ts';
+import type { Isolation, Stability } from './leader-stability.ts';
 
 const ELECTION_TIMEOUT_MS = 150;
 const HEARTBEAT_INTERVAL_MS = 25;

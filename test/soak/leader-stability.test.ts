@@ -1,7 +1,7 @@
 /** A node that is cut off in one or both directions changes neither leader nor term, even when it is reconnected. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { endureIsolation, STABILITY_CASES } from './leader-stability.js';
+import { endureIsolation, STABILITY_CASES } from './leader-stability.ts';
 
 const test = suite('leader stability');
 

@@ -3,7 +3,7 @@
  * run, and each timer fires as often as it would in real time. PreVote and CheckQuorum must keep the leader and its
  * term, even when the node is reconnected (thesis 4.2.3, 9.6).
  */
-import { must } from '../../src/base/errors/assert.js';
+import { must } from '../../src/base/errors/assert.ts';
 import {
   createNetwork,
   elect,
@@ -13,7 +13,7 @@ import {
   settle,
   stateOf,
   type Network,
-} from '../consensus/raft/support/network.js';
+} from '../consensus/raft/support/network.ts';
 
 /** The direction in which messages are lost, from the victim's point of view. */
 export type Isolation = 'both' | 'deaf' | 'mute';

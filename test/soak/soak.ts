@@ -2,19 +2,19 @@
  * One cluster under faults for a long time. Each round of recorded calls is checked and then discarded. Memory is
  * compared between two quiet moments: once everything has reached its limits, and at the end.
  */
-import { must } from '../../src/base/errors/assert.js';
-import { startCluster, type Cluster } from '../../src/index.js';
-import { createRandom } from '../../src/base/random/random.js';
-import { checkCertificate, type Position } from '../linearizability/certificate.js';
-import { Clients } from '../linearizability/clients.js';
-import { metadataModel } from '../linearizability/metadata-model.js';
-import type { Scenario } from '../linearizability/nemesis.js';
-import { doHarm, makeWhole } from '../linearizability/run.js';
-import { createWorkload, type Workload } from '../linearizability/workload.js';
-import { equalState } from '../support/clusters.js';
-import { eventually } from '../support/deadline.js';
-import { heldBytes } from '../support/runtime/memory.js';
-import { countOpenHandles, countWorkerThreads, workerHeapBytes } from '../support/runtime/threads.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { startCluster, type Cluster } from '../../src/index.ts';
+import { createRandom } from '../../src/base/random/random.ts';
+import { checkCertificate, type Position } from '../linearizability/certificate.ts';
+import { Clients } from '../linearizability/clients.ts';
+import { metadataModel } from '../linearizability/metadata-model.ts';
+import type { Scenario } from '../linearizability/nemesis.ts';
+import { doHarm, makeWhole } from '../linearizability/run.ts';
+import { createWorkload, type Workload } from '../linearizability/workload.ts';
+import { equalState } from '../support/clusters.ts';
+import { eventually } from '../support/deadline.ts';
+import { heldBytes } from '../support/runtime/memory.ts';
+import { countOpenHandles, countWorkerThreads, workerHeapBytes } from '../support/runtime/threads.ts';
 
 const NODES = 3;
 const ROUND_CALLS = 30_000;

@@ -1,8 +1,8 @@
 /** Helpers for tests with real threads: clusters that are always stopped, and small metadata to write to. */
 import { inspect } from 'node:util';
-import { startCluster, ClusterError, type Cluster, type ClusterOptions, type MetadataStore } from '../../src/index.js';
-import { must } from '../../src/base/errors/assert.js';
-import { eventually, withDeadline } from './deadline.js';
+import { startCluster, ClusterError, type Cluster, type ClusterOptions, type MetadataStore } from '../../src/index.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import { eventually, withDeadline } from './deadline.ts';
 
 const DEADLINE_MS = 240_000;
 

@@ -2,7 +2,7 @@
  * Deadlines for tests: uvu has none, so a promise that never settles would end a file without naming the test.
  * The only place under `test` that may use a timer; a test waits for a condition, never for a time.
  */
-import { clearTimeout, setTimeout } from '../../src/base/time/real-time.js';
+import { clearTimeout, setTimeout } from '../../src/base/time/real-time.ts';
 
 /** A long wait polls less often, since many conditions call a cluster. */
 const pollIntervalMs = (waitedMs: number): number => Math.min(25, 5 + waitedMs / 50);

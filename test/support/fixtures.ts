@@ -1,11 +1,11 @@
 /** Runs code as a test of `testStore()` or `testCluster({ stateMachine })` does, without a test runner. */
-import { Fixture } from '../../src/launchers/node/fixture.js';
+import { Fixture } from '../../src/launchers/node/fixture.ts';
 import type {
   MachineTestCluster,
   MachineTestClusterOptions,
   StartingMachineCluster,
   TestStoreOptions,
-} from '../../src/launchers/node/clusters/machine-cluster.js';
+} from '../../src/launchers/node/clusters/machine-cluster.ts';
 
 export async function asOneTest(
   options: MachineTestClusterOptions,

@@ -4,14 +4,14 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../src/index.js';
-import { initProducerId } from '../../src/kafka/protocol/schemas/records.js';
-import { withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { eventually } from '../support/deadline.js';
-import { ask } from '../support/kafka/kafka-client.js';
-import { askRegistry, register } from '../support/registry/registry.js';
-import { AGED, readFixture, restoreFiles, SCHEMAS, type FolderFixture } from './fixture.js';
+import type { Cluster } from '../../src/index.ts';
+import { initProducerId } from '../../src/kafka/protocol/schemas/records.ts';
+import { withCluster } from '../support/clusters.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { eventually } from '../support/deadline.ts';
+import { ask } from '../support/kafka/kafka-client.ts';
+import { askRegistry, register } from '../support/registry/registry.ts';
+import { AGED, readFixture, restoreFiles, SCHEMAS, type FolderFixture } from './fixture.ts';
 
 const test = suite('a data folder with brokers');
 

@@ -5,22 +5,22 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ClusterError } from '../../src/base/errors/errors.js';
-import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
-import { packPayloads } from '../../src/consensus/raft/entries.js';
-import { NEWEST_RULES } from '../../src/base/versions/rules.js';
-import { canonicalJson, joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
+import type { ClusterError } from '../../src/base/errors/errors.ts';
+import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.ts';
+import { packPayloads } from '../../src/consensus/raft/entries.ts';
+import { NEWEST_RULES } from '../../src/base/versions/rules.ts';
+import { canonicalJson, joinBytes } from '../../src/consensus/state-machine/canonical-json.ts';
 import {
   sealEnvelope,
   sealOpening,
   sealRules,
   sealUnaddressed,
   type Result,
-} from '../../src/consensus/state-machine/envelope.js';
-import { createReplicatedState, type ReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
-import { sessionOfUuid } from '../../src/consensus/state-machine/request-id.js';
-import { anyHistory } from '../metadata/arbitrary-operations.js';
-import { encodeJson } from '../metadata/metadata-tester.js';
+} from '../../src/consensus/state-machine/envelope.ts';
+import { createReplicatedState, type ReplicatedState } from '../../src/consensus/state-machine/exactly-once.ts';
+import { sessionOfUuid } from '../../src/consensus/state-machine/request-id.ts';
+import { anyHistory } from '../metadata/arbitrary-operations.ts';
+import { encodeJson } from '../metadata/metadata-tester.ts';
 
 const test = suite('change of rules');
 

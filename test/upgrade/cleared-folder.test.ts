@@ -4,10 +4,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { recover } from '../../src/index.js';
-import { equalState, withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { readFixture, restoreFiles, type ClearedFixture } from './fixture.js';
+import { recover } from '../../src/index.ts';
+import { equalState, withCluster } from '../support/clusters.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { readFixture, restoreFiles, type ClearedFixture } from './fixture.ts';
 
 const test = suite('a data folder that was cleared');
 

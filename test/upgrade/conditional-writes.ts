@@ -1,5 +1,5 @@
 /** The writes of the fixture with rules 17. Each has a request id, so a repetition returns its stored result. */
-import type { ClusterError, MetadataStore } from '../../src/index.js';
+import type { ClusterError, MetadataStore } from '../../src/index.ts';
 
 /** Makes each conditional write with a false condition, and then with a true one. Returns the results as JSON data. */
 export async function writeConditionally(store: MetadataStore, name: string, brokerId: number): Promise<unknown[]> {

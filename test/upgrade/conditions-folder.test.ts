@@ -4,11 +4,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { codeOf, equalState, withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { writeConditionally } from './conditional-writes.js';
-import { readFixture, readFolderFixture, restoreFiles, type ConditionsFixture } from './fixture.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { codeOf, equalState, withCluster } from '../support/clusters.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { writeConditionally } from './conditional-writes.ts';
+import { readFixture, readFolderFixture, restoreFiles, type ConditionsFixture } from './fixture.ts';
 
 const test = suite('a data folder with conditional writes');
 

@@ -5,14 +5,14 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { defineStateMachine } from '../../src/definitions/state-machine.js';
-import { restoreSnapshot, type Cluster } from '../../src/index.js';
-import { equalState, startTestCluster, withCluster } from '../support/clusters.js';
-import ledger, { ledgerAt } from '../support/machines/ledger-machine.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { warningsOf } from '../support/warnings.js';
-import { readFixture, restoreFiles, type KeptFile } from './fixture.js';
-import board from '../definitions/board-machine.js';
+import { defineStateMachine } from '../../src/definitions/state-machine.ts';
+import { restoreSnapshot, type Cluster } from '../../src/index.ts';
+import { equalState, startTestCluster, withCluster } from '../support/clusters.ts';
+import ledger, { ledgerAt } from '../support/machines/ledger-machine.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { warningsOf } from '../support/warnings.ts';
+import { readFixture, restoreFiles, type KeptFile } from './fixture.ts';
+import board from '../definitions/board-machine.ts';
 
 const test = suite('a data folder of a definition');
 /** Version 1.1.0, the first with `result-hashes`. */

@@ -1,16 +1,16 @@
 /** A folder that 3640935d wrote, with times in envelopes and a snapshot of format 4. See `write-digests-folder.ts`. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packPayloads } from '../../src/consensus/raft/entries.js';
-import { createReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
-import { hostUserMachine } from '../../src/consensus/state-machine/user-machine.js';
-import { decodeBatch } from '../../src/etcd/log/layout.js';
-import { readStoredState } from '../../src/offline/stored-state.js';
-import { BOOTSTRAP, seal } from '../consensus/state-machine/replicated-tester.js';
-import { withCluster } from '../support/clusters.js';
-import createCounter from '../support/machines/counter-machine.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { readFixture, restoreFiles, type DigestsFixture } from './fixture.js';
+import { packPayloads } from '../../src/consensus/raft/entries.ts';
+import { createReplicatedState } from '../../src/consensus/state-machine/exactly-once.ts';
+import { hostUserMachine } from '../../src/consensus/state-machine/user-machine.ts';
+import { decodeBatch } from '../../src/etcd/log/layout.ts';
+import { readStoredState } from '../../src/offline/stored-state.ts';
+import { BOOTSTRAP, seal } from '../consensus/state-machine/replicated-tester.ts';
+import { withCluster } from '../support/clusters.ts';
+import createCounter from '../support/machines/counter-machine.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { readFixture, restoreFiles, type DigestsFixture } from './fixture.ts';
 
 const test = suite('a data folder with digests of request ids');
 const { files, unixSeconds, batch } = readFixture('digests-3640935d') as DigestsFixture;

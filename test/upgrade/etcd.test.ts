@@ -5,12 +5,12 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { describeOlderFormat } from '../../src/cli/output/engine-text.js';
-import { must } from '../../src/base/errors/assert.js';
-import { resolveAccess } from '../../src/etcd/connect-options.js';
-import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.js';
-import { afterAll, encodeBatch, encodeHead, headAfter, keys, logKey } from '../../src/etcd/log/layout.js';
-import { get, put, unconditional } from '../../src/etcd/log/kv.js';
+import { describeOlderFormat } from '../../src/cli/output/engine-text.ts';
+import { must } from '../../src/base/errors/assert.ts';
+import { resolveAccess } from '../../src/etcd/connect-options.ts';
+import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.ts';
+import { afterAll, encodeBatch, encodeHead, headAfter, keys, logKey } from '../../src/etcd/log/layout.ts';
+import { get, put, unconditional } from '../../src/etcd/log/kv.ts';
 import {
   connectStateMachine,
   connectStore,
@@ -20,20 +20,20 @@ import {
   type ClusterError,
   type ConnectedStore,
   type EtcdPlace,
-} from '../../src/index.js';
-import { withEtcdKeys, type EtcdKeys } from '../../src/etcd/migration/etcd-keys.js';
-import { METADATA, readStateInEtcd } from '../../src/etcd/migration/state-in-etcd.js';
-import { NEWEST_RULES } from '../../src/base/versions/rules.js';
-import { canonicalJson } from '../../src/consensus/state-machine/canonical-json.js';
-import { name as scripted, scriptedMachine } from '../cluster/replicas/scripted-machine.js';
-import { codeOf, withCluster } from '../support/clusters.js';
-import { runCommand } from '../support/cli/command.js';
-import { withUp } from '../support/cli/up.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { withDeadline } from '../support/deadline.js';
-import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
-import { onEtcd } from '../support/etcd/stores-in-etcd.js';
-import { readEtcdFixture, readFolderFixture, restoreFiles } from './fixture.js';
+} from '../../src/index.ts';
+import { withEtcdKeys, type EtcdKeys } from '../../src/etcd/migration/etcd-keys.ts';
+import { METADATA, readStateInEtcd } from '../../src/etcd/migration/state-in-etcd.ts';
+import { NEWEST_RULES } from '../../src/base/versions/rules.ts';
+import { canonicalJson } from '../../src/consensus/state-machine/canonical-json.ts';
+import { name as scripted, scriptedMachine } from '../cluster/replicas/scripted-machine.ts';
+import { codeOf, withCluster } from '../support/clusters.ts';
+import { runCommand } from '../support/cli/command.ts';
+import { withUp } from '../support/cli/up.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { withDeadline } from '../support/deadline.ts';
+import type { EtcdCluster } from '../support/etcd/etcd-cluster.ts';
+import { onEtcd } from '../support/etcd/stores-in-etcd.ts';
+import { readEtcdFixture, readFolderFixture, restoreFiles } from './fixture.ts';
 
 const test = suite('rules of a log in etcd');
 const withEtcd = onEtcd(test, 'new rules on a log in etcd', { size: 1 });

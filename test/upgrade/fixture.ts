@@ -5,8 +5,8 @@
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { ClusterMetadata, TopicInfo } from '../../src/metadata/model.js';
-import { repositoryRoot } from '../support/project/repository.js';
+import type { ClusterMetadata, TopicInfo } from '../../src/metadata/model.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 /** Logs are preallocated, so files end in many zeros. The fixture stores only how many. */
 export interface KeptFile {

@@ -1,5 +1,5 @@
 /** The writes of the fixture with rules 18. Each has a request id, so a repetition returns its stored result. */
-import type { MetadataStore } from '../../src/index.js';
+import type { MetadataStore } from '../../src/index.ts';
 
 /** Changes a topic at a time before its creation, and moves a partition beside a replica that is out of sync. */
 export async function moveAndChange(store: MetadataStore, name: string): Promise<unknown[]> {

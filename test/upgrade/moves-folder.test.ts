@@ -4,10 +4,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { equalState, withCluster } from '../support/clusters.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { readFixture, restoreFiles, type ConditionsFixture } from './fixture.js';
-import { moveAndChange } from './moves-and-times.js';
+import { equalState, withCluster } from '../support/clusters.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { readFixture, restoreFiles, type ConditionsFixture } from './fixture.ts';
+import { moveAndChange } from './moves-and-times.ts';
 
 const test = suite('a data folder with rules 18');
 

@@ -2,7 +2,7 @@
  * The contents of the fixtures: writes of every kind, accepted and refused, in one order. Each is sent through the
  * public API of the program that makes the fixture.
  */
-import type { MetadataStore, Operation } from '../../src/index.js';
+import type { MetadataStore, Operation } from '../../src/index.ts';
 
 type Write = Operation | { readonly requestId: string; readonly operation: Operation };
 

@@ -2,13 +2,13 @@
  * Applies a stored log with the code of one program: the build of an older commit when a fixture is made, and this one
  * when it is checked.
  */
-import type * as machines from '../../src/metadata/metadata-state-machine.js';
-import type * as storedClusters from '../../src/offline/stored-cluster.js';
-import type * as layout from '../../src/etcd/log/layout.js';
-import type { EntryRun } from '../../src/consensus/raft/entries.js';
-import type * as exactlyOnce from '../../src/consensus/state-machine/exactly-once.js';
-import type * as snapshotFiles from '../../src/consensus/storage/snapshot-files.js';
-import type { EtcdFixture, Replayed } from './fixture.js';
+import type * as machines from '../../src/metadata/metadata-state-machine.ts';
+import type * as storedClusters from '../../src/offline/stored-cluster.ts';
+import type * as layout from '../../src/etcd/log/layout.ts';
+import type { EntryRun } from '../../src/consensus/raft/entries.ts';
+import type * as exactlyOnce from '../../src/consensus/state-machine/exactly-once.ts';
+import type * as snapshotFiles from '../../src/consensus/storage/snapshot-files.ts';
+import type { EtcdFixture, Replayed } from './fixture.ts';
 
 export interface Program {
   readonly createMetadataMachine: typeof machines.createMetadataMachine;

@@ -8,12 +8,12 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import kafkajs from 'kafkajs';
-import type { startCluster } from '../../src/index.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { eventually } from '../support/deadline.js';
-import { PartitionClient } from '../support/kafka/partition-client.js';
-import { askRegistry, register } from '../support/registry/registry.js';
-import { AGED, keepFiles, SCHEMAS } from './fixture.js';
+import type { startCluster } from '../../src/index.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { eventually } from '../support/deadline.ts';
+import { PartitionClient } from '../support/kafka/partition-client.ts';
+import { askRegistry, register } from '../support/registry/registry.ts';
+import { AGED, keepFiles, SCHEMAS } from './fixture.ts';
 
 const [clone = '', file = ''] = process.argv.slice(2);
 const old = (await import(pathToFileURL(resolve(clone, 'dist/library/index.js')).href)) as {

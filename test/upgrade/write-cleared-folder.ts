@@ -7,9 +7,9 @@ import fs from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import type { startCluster } from '../../src/index.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { keepFiles, type ClearedFixture } from './fixture.js';
+import type { startCluster } from '../../src/index.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { keepFiles, type ClearedFixture } from './fixture.ts';
 
 const realNow = Date.now;
 let behindMs = 0;

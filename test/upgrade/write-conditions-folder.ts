@@ -8,12 +8,12 @@ import fs from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import type { startCluster } from '../../src/index.js';
-import { registerBrokers, snapshotAll } from '../support/clusters.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { writeConditionally } from './conditional-writes.js';
-import { keepFiles, type ConditionsFixture } from './fixture.js';
-import { moveAndChange } from './moves-and-times.js';
+import type { startCluster } from '../../src/index.ts';
+import { registerBrokers, snapshotAll } from '../support/clusters.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { writeConditionally } from './conditional-writes.ts';
+import { keepFiles, type ConditionsFixture } from './fixture.ts';
+import { moveAndChange } from './moves-and-times.ts';
 
 const [clone = '', file = '', kind] = process.argv.slice(2);
 const write = kind === 'moves' ? moveAndChange : writeConditionally;

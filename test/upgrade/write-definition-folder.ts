@@ -7,11 +7,11 @@
  */
 import fs from 'node:fs';
 import { gzipSync } from 'node:zlib';
-import ledger from '../support/machines/ledger-machine.js';
-import { loadReleasedLedger } from '../support/machines/released-ledger.js';
-import { repositoryRoot } from '../support/project/repository.js';
-import { removeSnapshots, withDataDir } from '../support/storage/data-dirs.js';
-import { keepFiles, restoreFiles } from './fixture.js';
+import ledger from '../support/machines/ledger-machine.ts';
+import { loadReleasedLedger } from '../support/machines/released-ledger.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
+import { removeSnapshots, withDataDir } from '../support/storage/data-dirs.ts';
+import { keepFiles, restoreFiles } from './fixture.ts';
 
 const [commit = '', marked] = process.argv.slice(2);
 const start = await loadReleasedLedger(commit);

@@ -7,19 +7,19 @@
  */
 import fs from 'node:fs';
 import { gzipSync } from 'node:zlib';
-import { packPayloads } from '../../src/consensus/raft/entries.js';
-import { sealRules } from '../../src/consensus/state-machine/envelope.js';
-import { RULES_WITH_TIMES } from '../../src/base/versions/envelope-rules.js';
-import { createReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
-import { hostUserMachine } from '../../src/consensus/state-machine/user-machine.js';
-import { encodeBatch } from '../../src/etcd/log/layout.js';
-import { saveContent } from '../../src/offline/copy-snapshot.js';
-import { makeCluster } from '../../src/offline/make-cluster.js';
-import { BOOTSTRAP, opening, seal } from '../consensus/state-machine/replicated-tester.js';
-import { withCluster } from '../support/clusters.js';
-import createCounter from '../support/machines/counter-machine.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { keepFiles, type DigestsFixture } from './fixture.js';
+import { packPayloads } from '../../src/consensus/raft/entries.ts';
+import { sealRules } from '../../src/consensus/state-machine/envelope.ts';
+import { RULES_WITH_TIMES } from '../../src/base/versions/envelope-rules.ts';
+import { createReplicatedState } from '../../src/consensus/state-machine/exactly-once.ts';
+import { hostUserMachine } from '../../src/consensus/state-machine/user-machine.ts';
+import { encodeBatch } from '../../src/etcd/log/layout.ts';
+import { saveContent } from '../../src/offline/copy-snapshot.ts';
+import { makeCluster } from '../../src/offline/make-cluster.ts';
+import { BOOTSTRAP, opening, seal } from '../consensus/state-machine/replicated-tester.ts';
+import { withCluster } from '../support/clusters.ts';
+import createCounter from '../support/machines/counter-machine.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { keepFiles, type DigestsFixture } from './fixture.ts';
 
 const [file = ''] = process.argv.slice(2);
 const unixSeconds = Math.floor(Date.now() / 1_000);

@@ -7,10 +7,10 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type * as api from '../../src/index.js';
-import { keepFiles, writeFixture, type EtcdFixture, type Replayed } from './fixture.js';
-import { AFTER_SNAPSHOT, BEFORE_SNAPSHOT, writeAll } from './old-writes.js';
-import { replayBatches, replayFolder, type Program } from './replay.js';
+import type * as api from '../../src/index.ts';
+import { keepFiles, writeFixture, type EtcdFixture, type Replayed } from './fixture.ts';
+import { AFTER_SNAPSHOT, BEFORE_SNAPSHOT, writeAll } from './old-writes.ts';
+import { replayBatches, replayFolder, type Program } from './replay.ts';
 
 const [build = '', commit = '', endpoint = ''] = process.argv.slice(2);
 

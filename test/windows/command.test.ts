@@ -5,8 +5,8 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { conclaveIn } from '../support/windows/commands.js';
-import { windowsSuite } from '../support/windows/wine.js';
+import { conclaveIn } from '../support/windows/commands.ts';
+import { windowsSuite } from '../support/windows/wine.ts';
 
 const TOPICS = 'kind: KafkaTopic\r\nmetadata:\r\n  name: orders\r\nspec:\r\n  partitions: 1\r\n  replicas: 1\r\n';
 

@@ -6,11 +6,11 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { runProgram } from '../support/project/installed-package.js';
-import { listTrackedFiles, repositoryRoot } from '../support/project/repository.js';
-import { succeeded } from '../support/windows/commands.js';
-import { runInWine, runNode, windowsSuite } from '../support/windows/wine.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { runProgram } from '../support/project/installed-package.ts';
+import { listTrackedFiles, repositoryRoot } from '../support/project/repository.ts';
+import { succeeded } from '../support/windows/commands.ts';
+import { runInWine, runNode, windowsSuite } from '../support/windows/wine.ts';
 
 const root = fileURLToPath(repositoryRoot);
 

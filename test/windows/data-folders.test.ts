@@ -3,10 +3,10 @@
  * @long Wine starts for each test.
  */
 import { fileURLToPath } from 'node:url';
-import { casesOf } from '../support/in-full.js';
-import { succeeded } from '../support/windows/commands.js';
-import type { Scenario } from '../support/windows/storage-program.js';
-import { runNode, toWindowsPath, windowsSuite } from '../support/windows/wine.js';
+import { casesOf } from '../support/in-full.ts';
+import { succeeded } from '../support/windows/commands.ts';
+import type { Scenario } from '../support/windows/storage-program.ts';
+import { runNode, toWindowsPath, windowsSuite } from '../support/windows/wine.ts';
 
 const PROGRAM = toWindowsPath(fileURLToPath(new URL('../support/windows/storage-program.js', import.meta.url)));
 const SCENARIOS: Readonly<Record<Scenario, string>> = {

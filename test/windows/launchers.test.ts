@@ -5,9 +5,9 @@
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { inRepository, prepareGo, prepareJava, preparePython, READ, writeSchemas } from '../launchers/programs.js';
-import { download } from '../support/project/downloads.js';
-import { packed, runProgram } from '../support/project/installed-package.js';
+import { inRepository, prepareGo, prepareJava, preparePython, READ, writeSchemas } from '../launchers/programs.ts';
+import { download } from '../support/project/downloads.ts';
+import { packed, runProgram } from '../support/project/installed-package.ts';
 import {
   runInWine,
   runNode,
@@ -17,7 +17,7 @@ import {
   windowsPython,
   windowsSuite,
   type WineResult,
-} from '../support/windows/wine.js';
+} from '../support/windows/wine.ts';
 
 const FOREIGN = { NODE_OPTIONS: '--require "./no & agent.cjs" --no-such-flag' };
 const PRINT_OPTIONS = ['run', '--brokers=1', '--', 'cmd.exe', '/c', 'set', 'NODE_OPTIONS'];

@@ -5,12 +5,12 @@
  */
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { IN_FULL } from '../support/in-full.js';
-import { damageLog } from '../support/storage/data-dirs.js';
-import { conclaveIn, succeeded } from '../support/windows/commands.js';
-import { runNode, windowsSuite, WITHOUT_KEEP_ALIVE } from '../support/windows/wine.js';
+import { IN_FULL } from '../support/in-full.ts';
+import { damageLog } from '../support/storage/data-dirs.ts';
+import { conclaveIn, succeeded } from '../support/windows/commands.ts';
+import { runNode, windowsSuite, WITHOUT_KEEP_ALIVE } from '../support/windows/wine.ts';
 import { fileURLToPath } from 'node:url';
-import { repositoryRoot } from '../support/project/repository.js';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 const TOPICS = 'kind: KafkaTopic\nmetadata:\n  name: orders\nspec:\n  partitions: 1\n  replicas: 1\n';
 

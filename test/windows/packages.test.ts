@@ -8,11 +8,11 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { unzipSync } from 'fflate';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { download } from '../support/project/downloads.js';
-import { packed, runProgram } from '../support/project/installed-package.js';
-import { repositoryRoot } from '../support/project/repository.js';
-import { runInWine, toWindowsPath, windowsJdk, windowsNode, windowsSuite } from '../support/windows/wine.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { download } from '../support/project/downloads.ts';
+import { packed, runProgram } from '../support/project/installed-package.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
+import { runInWine, toWindowsPath, windowsJdk, windowsNode, windowsSuite } from '../support/windows/wine.ts';
 
 const MAVEN = '3.9.11';
 const LOADER = 'plexus-classworlds-2.9.0.jar';

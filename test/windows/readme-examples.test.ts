@@ -5,12 +5,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/base/errors/assert.js';
-import { installWithPip } from '../support/project/downloads.js';
-import { packed, runProgram } from '../support/project/installed-package.js';
-import { readCodeBlocks } from '../support/project/pages.js';
-import { readProjectFile } from '../support/project/repository.js';
-import { conclaveIn, succeeded } from '../support/windows/commands.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { installWithPip } from '../support/project/downloads.ts';
+import { packed, runProgram } from '../support/project/installed-package.ts';
+import { readCodeBlocks } from '../support/project/pages.ts';
+import { readProjectFile } from '../support/project/repository.ts';
+import { conclaveIn, succeeded } from '../support/windows/commands.ts';
 import {
   runInWine,
   runNode,
@@ -18,7 +18,7 @@ import {
   windowsPython,
   windowsSuite,
   WITHOUT_KEEP_ALIVE,
-} from '../support/windows/wine.js';
+} from '../support/windows/wine.ts';
 
 const blocks = readCodeBlocks(must(readProjectFile('README.md'), 'the README'));
 const examplesIn = (wanted: string): string[] =>

@@ -7,8 +7,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import type { DrillReport } from '../../src/index.js';
-import { commandLine } from '../../src/base/platform/shell.js';
+import type { DrillReport } from '../../src/index.ts';
+import { commandLine } from '../../src/base/platform/shell.ts';
 import {
   CONCLAVE,
   runInWine,
@@ -16,7 +16,7 @@ import {
   toWindowsPath,
   windowsSuite,
   WITHOUT_KEEP_ALIVE,
-} from '../support/windows/wine.js';
+} from '../support/windows/wine.ts';
 
 const { test, run } = windowsSuite('run and drill on Windows');
 

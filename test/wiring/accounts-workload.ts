@@ -1,13 +1,13 @@
 /** Callers of a definition who share a few keys. The model is the list of the states that each account has had. */
 import assert from 'node:assert/strict';
-import { must } from '../../src/base/errors/assert.js';
-import { PULL_WINDOW_BYTES } from '../../src/consensus/node/node-store.js';
-import type { CallOptions, ReadOptions } from '../../src/index.js';
-import type { Draw } from '../../src/simulation/workloads/user-options.js';
-import type { Account } from '../support/machines/accounts-machine.js';
-import { checkUnserved, codeOf, drawFirstAttempt, read, send, valueOf, write } from './calls.js';
-import type { Call, Outcome } from './calls.js';
-import type { Consistency, Deployment, Endpoint, Workload } from './roles.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { PULL_WINDOW_BYTES } from '../../src/consensus/node/node-store.ts';
+import type { CallOptions, ReadOptions } from '../../src/index.ts';
+import type { Draw } from '../../src/simulation/workloads/user-options.ts';
+import type { Account } from '../support/machines/accounts-machine.ts';
+import { checkUnserved, codeOf, drawFirstAttempt, read, send, valueOf, write } from './calls.ts';
+import type { Call, Outcome } from './calls.ts';
+import type { Consistency, Deployment, Endpoint, Workload } from './roles.ts';
 
 const KEYS = ['a', 'A', 'a,1', 'ü/ b'];
 const QUERIES = ['read', 'audit'] as const;

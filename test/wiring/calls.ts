@@ -1,9 +1,9 @@
 /** Gives calls of the library and over HTTP one form of outcome, and repeats them until it is certain. */
 import assert from 'node:assert/strict';
-import { must } from '../../src/base/errors/assert.js';
-import { ClusterError, type CallOptions, type Wait } from '../../src/index.js';
-import type { Draw } from '../../src/simulation/workloads/user-options.js';
-import { eventually } from '../support/deadline.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { ClusterError, type CallOptions, type Wait } from '../../src/index.ts';
+import type { Draw } from '../../src/simulation/workloads/user-options.ts';
+import { eventually } from '../support/deadline.ts';
 
 export interface Failure {
   readonly code: string;

@@ -1,16 +1,16 @@
 /** Two or three processes on one prefix of etcd, each with its service. A minority of etcd's members may be down. */
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { must } from '../../src/base/errors/assert.js';
-import { connectStateMachine, connectStore, type ConnectedStateMachine, type ConnectedStore } from '../../src/index.js';
-import type { Service } from '../../src/service/service.js';
-import type { Draw } from '../../src/simulation/workloads/user-options.js';
-import type { EtcdCluster, EtcdMember } from '../support/etcd/etcd-cluster.js';
-import { optionsAt } from '../support/etcd/stores-in-etcd.js';
-import { accountsOf, MIGRATION_MS, moduleOf } from '../support/machines/accounts-machine.js';
-import { PATIENT, read, send } from './calls.js';
-import type { Deployment, Endpoint, Steps, Workload } from './roles.js';
-import { serve } from './serve.js';
+import { must } from '../../src/base/errors/assert.ts';
+import { connectStateMachine, connectStore, type ConnectedStateMachine, type ConnectedStore } from '../../src/index.ts';
+import type { Service } from '../../src/service/service.ts';
+import type { Draw } from '../../src/simulation/workloads/user-options.ts';
+import type { EtcdCluster, EtcdMember } from '../support/etcd/etcd-cluster.ts';
+import { optionsAt } from '../support/etcd/stores-in-etcd.ts';
+import { accountsOf, MIGRATION_MS, moduleOf } from '../support/machines/accounts-machine.ts';
+import { PATIENT, read, send } from './calls.ts';
+import type { Deployment, Endpoint, Steps, Workload } from './roles.ts';
+import { serve } from './serve.ts';
 
 /** With this, a replay outlasts the second for which a status waits. */
 const SLOW_BALLAST_MS = 120;

@@ -1,15 +1,15 @@
 /** A caller of the metadata with brokers and topics of its own, so that its model knows the result of each call. */
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
-import { must } from '../../src/base/errors/assert.js';
-import type { BrokerInfo, CallOptions, PartitionInfo, TopicInfo, Wait } from '../../src/index.js';
-import type { ClusterMetadata } from '../../src/metadata/model.js';
-import type { Draw } from '../../src/simulation/workloads/user-options.js';
-import { NaiveMetadata, type AnyOperation } from '../metadata/naive-model.js';
-import { codeOf, drawFirstAttempt, read, repeat, send, valueOf, write, type Outcome } from './calls.js';
-import { drawWrites, registration, topicCreation } from './metadata-writes.js';
-import type { MetadataWrite, Records, Target } from './metadata-writes.js';
-import type { Deployment } from './roles.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { BrokerInfo, CallOptions, PartitionInfo, TopicInfo, Wait } from '../../src/index.ts';
+import type { ClusterMetadata } from '../../src/metadata/model.ts';
+import type { Draw } from '../../src/simulation/workloads/user-options.ts';
+import { NaiveMetadata, type AnyOperation } from '../metadata/naive-model.ts';
+import { codeOf, drawFirstAttempt, read, repeat, send, valueOf, write, type Outcome } from './calls.ts';
+import { drawWrites, registration, topicCreation } from './metadata-writes.ts';
+import type { MetadataWrite, Records, Target } from './metadata-writes.ts';
+import type { Deployment } from './roles.ts';
 
 /** Reads compute these fields, so conditions ignore them. */
 const COMPUTED = ['lastHeartbeat', 'state', 'counts', 'settings'];

@@ -1,12 +1,12 @@
 /** Concurrent callers of the metadata. The whole state must be the sum of their models. */
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
-import type { MetadataView } from '../../src/metadata/store/metadata-view.js';
-import type { WatchedChange } from '../../src/metadata/watching/posted-changes.js';
-import type { Draw } from '../../src/simulation/workloads/user-options.js';
-import { checkUnserved, codeOf, outcomeOf, read, send, valueOf, type Call } from './calls.js';
-import { comparable, MetadataCaller } from './metadata-caller.js';
-import type { Consistency, Deployment, Endpoint, Workload } from './roles.js';
+import type { MetadataView } from '../../src/metadata/store/metadata-view.ts';
+import type { WatchedChange } from '../../src/metadata/watching/posted-changes.ts';
+import type { Draw } from '../../src/simulation/workloads/user-options.ts';
+import { checkUnserved, codeOf, outcomeOf, read, send, valueOf, type Call } from './calls.ts';
+import { comparable, MetadataCaller } from './metadata-caller.ts';
+import type { Consistency, Deployment, Endpoint, Workload } from './roles.ts';
 
 const WRITES_PER_CALLER = 8;
 

@@ -1,7 +1,7 @@
 /** Draws writes to the metadata. Each is an operation for the model, a call of the library, and perhaps a request. */
-import type { BrokerInfo, CallOptions, MetadataStore, PartitionInfo, TopicInfo } from '../../src/index.js';
-import type { ClusterMetadata } from '../../src/metadata/model.js';
-import type { Draw } from '../../src/simulation/workloads/user-options.js';
+import type { BrokerInfo, CallOptions, MetadataStore, PartitionInfo, TopicInfo } from '../../src/index.ts';
+import type { ClusterMetadata } from '../../src/metadata/model.ts';
+import type { Draw } from '../../src/simulation/workloads/user-options.ts';
 
 /** The records that one write may touch. */
 export interface Target {

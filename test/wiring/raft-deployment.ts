@@ -1,12 +1,12 @@
 /** Three to five Raft nodes, of which a minority may be down. Each change goes through the library or over HTTP. */
 import assert from 'node:assert/strict';
-import { must } from '../../src/base/errors/assert.js';
-import type { Cluster, ClusterOptions, NodeStatus } from '../../src/index.js';
-import type { Draw } from '../../src/simulation/workloads/user-options.js';
-import { eventually } from '../support/deadline.js';
-import { PATIENT, send } from './calls.js';
-import type { Deployment, Endpoint, Steps, Workload } from './roles.js';
-import { ServedCluster } from './served-cluster.js';
+import { must } from '../../src/base/errors/assert.ts';
+import type { Cluster, ClusterOptions, NodeStatus } from '../../src/index.ts';
+import type { Draw } from '../../src/simulation/workloads/user-options.ts';
+import { eventually } from '../support/deadline.ts';
+import { PATIENT, send } from './calls.ts';
+import type { Deployment, Endpoint, Steps, Workload } from './roles.ts';
+import { ServedCluster } from './served-cluster.ts';
 
 const EVENT_OF = { kill: 'stopped', stop: 'stopped', pause: 'paused' } as const;
 

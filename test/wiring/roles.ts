@@ -1,8 +1,8 @@
 /** The two halves of a run: a deployment changes the cluster, and a workload compares calls with its model. */
-import type { MachineClientOptions, MachineWatchOptions } from '../../src/definitions/client/machine-clients.js';
-import type { StateMachineClient, StateMachineWatcher } from '../../src/definitions/definition.js';
-import type { MetadataStore } from '../../src/index.js';
-import type { Accounts } from '../support/machines/accounts-machine.js';
+import type { MachineClientOptions, MachineWatchOptions } from '../../src/definitions/client/machine-clients.ts';
+import type { StateMachineClient, StateMachineWatcher } from '../../src/definitions/definition.ts';
+import type { MetadataStore } from '../../src/index.ts';
+import type { Accounts } from '../support/machines/accounts-machine.ts';
 
 /** A place that takes calls: a cluster, one of its nodes, or a process on etcd. */
 export interface Endpoint {

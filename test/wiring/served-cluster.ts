@@ -7,13 +7,13 @@ import {
   type ClusterEvent,
   type ClusterOptions,
   type MetadataStore,
-} from '../../src/index.js';
-import type { Service } from '../../src/service/service.js';
-import { eventually } from '../support/deadline.js';
-import { accountsOf, moduleOf, type Accounts } from '../support/machines/accounts-machine.js';
-import { PATIENT, send } from './calls.js';
-import type { Endpoint } from './roles.js';
-import { serve } from './serve.js';
+} from '../../src/index.ts';
+import type { Service } from '../../src/service/service.ts';
+import { eventually } from '../support/deadline.ts';
+import { accountsOf, moduleOf, type Accounts } from '../support/machines/accounts-machine.ts';
+import { PATIENT, send } from './calls.ts';
+import type { Endpoint } from './roles.ts';
+import { serve } from './serve.ts';
 
 const REMEMBERED_KINDS = ['leader', 'node', 'link', 'membership'];
 const REMEMBERED_EVENTS = 200;

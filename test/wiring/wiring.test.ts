@@ -5,18 +5,18 @@
  * @long Each run starts dozens of threads, and half of them restart a real etcd.
  */
 import { suite } from 'uvu';
-import { messageOf } from '../../src/base/errors/errors.js';
-import { createRandom } from '../../src/base/random/random.js';
-import { drawsOf, type Draw } from '../../src/simulation/workloads/user-options.js';
-import { withDeadline } from '../support/deadline.js';
-import { onEtcd } from '../support/etcd/stores-in-etcd.js';
-import { isInFull } from '../support/in-full.js';
-import { withDataDir } from '../support/storage/data-dirs.js';
-import { AccountsWorkload } from './accounts-workload.js';
-import { EtcdDeployment } from './etcd-deployment.js';
-import { MetadataWorkload } from './metadata-workload.js';
-import { RaftDeployment } from './raft-deployment.js';
-import type { Deployment } from './roles.js';
+import { messageOf } from '../../src/base/errors/errors.ts';
+import { createRandom } from '../../src/base/random/random.ts';
+import { drawsOf, type Draw } from '../../src/simulation/workloads/user-options.ts';
+import { withDeadline } from '../support/deadline.ts';
+import { onEtcd } from '../support/etcd/stores-in-etcd.ts';
+import { isInFull } from '../support/in-full.ts';
+import { withDataDir } from '../support/storage/data-dirs.ts';
+import { AccountsWorkload } from './accounts-workload.ts';
+import { EtcdDeployment } from './etcd-deployment.ts';
+import { MetadataWorkload } from './metadata-workload.ts';
+import { RaftDeployment } from './raft-deployment.ts';
+import type { Deployment } from './roles.ts';
 
 const SEEDS = isInFull ? 6 : 1;
 const STEP_DEADLINE_MS = 180_000;

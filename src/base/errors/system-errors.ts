@@ -1,5 +1,5 @@
 /** Describes operating system and Node errors in plain words. Programs find the code in `details`. */
-import { messageOf } from './errors.js';
+import { messageOf } from './errors.ts';
 
 const CAUSES: readonly (readonly [codes: RegExp, cause: string])[] = [
   [/^ENOENT$/, 'no such file'],

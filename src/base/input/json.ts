@@ -1,5 +1,5 @@
 /** Parses text that may be no JSON. */
-import { attempt } from '../errors/attempt.js';
+import { attempt } from '../errors/attempt.ts';
 
 /** Undefined if it is none. */
 export function parseJson(text: string): unknown {

@@ -2,7 +2,7 @@
  * Checks names that a caller passes in, such as options and request fields. An unknown name is refused, since ignoring
  * it would not do what the caller asked for.
  */
-import { invalid } from '../errors/errors.js';
+import { invalid } from '../errors/errors.ts';
 
 /** Long names are compared and shown only up to this length, which limits the time. */
 const MAX_COMPARED = 64;

@@ -1,7 +1,7 @@
 /** Identifies the current boot of the machine. */
 import { readFileSync } from 'node:fs';
 import { uptime } from 'node:os';
-import { onLinux } from './system.js';
+import { onLinux } from './system.ts';
 
 const SECONDS_APART = 60;
 

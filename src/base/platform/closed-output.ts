@@ -2,8 +2,8 @@
  * For programs that print, such as `conclave up | head`. A closed reader is not an error and causes no message. Any
  * other failure to write is reported in one line.
  */
-import { oneLine } from '../text/printable.js';
-import { causeOf } from '../errors/system-errors.js';
+import { oneLine } from '../text/printable.ts';
+import { causeOf } from '../errors/system-errors.ts';
 
 /** The exit code that a shell reports for a program ended by SIGPIPE. */
 const READER_GONE = 141;

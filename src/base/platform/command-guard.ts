@@ -5,9 +5,9 @@
 import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { endDescendants, MARKS_VARIABLE, send } from './descendants.js';
-import { onWindows } from './system.js';
-import { endFamily, followFamily, founderOf, listProcesses, type Relative } from './windows-descendants.js';
+import { endDescendants, MARKS_VARIABLE, send } from './descendants.ts';
+import { onWindows } from './system.ts';
+import { endFamily, followFamily, founderOf, listProcesses, type Relative } from './windows-descendants.ts';
 
 interface GuardOptions {
   readonly environment: NodeJS.ProcessEnv;

@@ -4,8 +4,8 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
-import { onLinux } from './system.js';
-import { attempt } from '../errors/attempt.js';
+import { onLinux } from './system.ts';
+import { attempt } from '../errors/attempt.ts';
 
 export interface CoreTimes {
   readonly ranMs: number;

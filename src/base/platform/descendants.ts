@@ -5,7 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { onLinux } from './system.js';
+import { onLinux } from './system.ts';
 
 /**
  * Holds a mark for each `run` or `drill` among a process's ancestors. A process that must outlive them starts without

@@ -4,8 +4,8 @@
  */
 import fs from 'node:fs';
 import { dirname, join, toNamespacedPath } from 'node:path';
-import { codeOf } from '../errors/system-errors.js';
-import { onWindows } from './system.js';
+import { codeOf } from '../errors/system-errors.ts';
+import { onWindows } from './system.ts';
 
 /** Windows reports a file in use like a forbidden one, so a real permission error also goes through all retries. */
 const IN_USE = ['EBUSY', 'EPERM', 'EACCES', 'ENOTEMPTY'];

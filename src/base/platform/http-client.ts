@@ -6,7 +6,7 @@ import type { Agent, IncomingMessage, RequestOptions } from 'node:http';
 import { isIP } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { urlToHttpOptions } from 'node:url';
-import { parseJson } from '../input/json.js';
+import { parseJson } from '../input/json.ts';
 
 /** In PEM. Without `ca`, a server's certificate must come from an authority that Node trusts. */
 export interface ClientTls {

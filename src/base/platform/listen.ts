@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server } from 'node:net';
-import { codeOf } from '../errors/system-errors.js';
+import { codeOf } from '../errors/system-errors.ts';
 
 interface Place {
   readonly host: string;

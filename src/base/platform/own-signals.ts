@@ -1,6 +1,6 @@
 /** How this process stops itself. Windows has no signals: there `process.kill` ends a process at once, with code 1. */
 import { constants } from 'node:os';
-import { onWindows } from './system.js';
+import { onWindows } from './system.ts';
 
 /** Runs the listeners of SIGTERM, as if it had arrived. */
 export function askSelfToStop(): void {

@@ -1,5 +1,5 @@
 /** Splits storage paths. Storage joins names with slashes, but on Windows the base path has backslashes. */
-import { onWindows } from './system.js';
+import { onWindows } from './system.ts';
 
 /** `folder` is empty for a bare name. */
 export function splitPath(path: string): { readonly folder: string; readonly name: string } {

@@ -4,10 +4,10 @@
  */
 import fs from 'node:fs';
 import { hostname } from 'node:os';
-import { readBootId } from './boot-id.js';
-import { readProcessStat } from './process-stat.js';
-import { onLinux } from './system.js';
-import { attempt } from '../errors/attempt.js';
+import { readBootId } from './boot-id.ts';
+import { readProcessStat } from './process-stat.ts';
+import { onLinux } from './system.ts';
+import { attempt } from '../errors/attempt.ts';
 
 export interface ProcessIdentity {
   readonly pid: number;

@@ -1,6 +1,6 @@
 /** Reads `/proc/<pid>/stat`, whose fields proc(5) lists. Only Linux has it. */
 import fs from 'node:fs';
-import { onLinux } from './system.js';
+import { onLinux } from './system.ts';
 
 /** The fields from the third on, since the second may hold spaces and parentheses. Null if they cannot be read. */
 export function readProcessStat(pid: number | 'self'): string[] | null {

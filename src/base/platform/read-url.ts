@@ -1,8 +1,8 @@
 /** Reads a small document from a file or a server. */
 import { createReadStream } from 'node:fs';
 import type { Readable } from 'node:stream';
-import { causeOf } from '../errors/system-errors.js';
-import { sendRequest, type ClientTls } from './http-client.js';
+import { causeOf } from '../errors/system-errors.ts';
+import { sendRequest, type ClientTls } from './http-client.ts';
 
 const MAX_BYTES = 1024 * 1024;
 /** The read timeout of Kafka's client for key servers. */

@@ -1,5 +1,5 @@
 /** Writes command lines that a user can paste: for `sh`, and on Windows for cmd.exe. */
-import { onWindows } from './system.js';
+import { onWindows } from './system.ts';
 
 export const SHELL_EXAMPLE: string = onWindows ? 'cmd /c "COMMAND"' : "sh -c 'COMMAND'";
 

@@ -1,5 +1,5 @@
 /** The names under which a user passes stdin in the place of a file. */
-import { onWindows } from './system.js';
+import { onWindows } from './system.ts';
 
 const AS_FILE = ['/dev/stdin', '/dev/fd/0', '/proc/self/fd/0'];
 

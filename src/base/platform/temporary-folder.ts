@@ -1,8 +1,8 @@
 /** Temporary folders for large files. Each names its process, so that the next one can clean up after a kill. */
 import fs from 'node:fs';
 import { join } from 'node:path';
-import { removeAll } from './files.js';
-import { isRunning, ownIdentity, type ProcessIdentity } from './process-lookup.js';
+import { removeAll } from './files.ts';
+import { isRunning, ownIdentity, type ProcessIdentity } from './process-lookup.ts';
 
 const OWNER_FILE = 'owner.json';
 

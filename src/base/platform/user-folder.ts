@@ -2,8 +2,8 @@
 import { lstatSync, mkdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { removeFile } from './files.js';
-import { onWindows } from './system.js';
+import { removeFile } from './files.ts';
+import { onWindows } from './system.ts';
 
 /** The longest usable path of the temporary folder, since a socket path has at most about 100 bytes. */
 const MAX_TEMPORARY_FOLDER_BYTES = 60;

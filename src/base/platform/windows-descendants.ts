@@ -6,7 +6,7 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { send } from './descendants.js';
+import { send } from './descendants.ts';
 
 export interface ListedProcess {
   readonly pid: number;

@@ -1,5 +1,5 @@
 /** Lays out JSON for people, on the page and in the terminal. */
-import { JSON_TOKEN } from './json-token.js';
+import { JSON_TOKEN } from './json-token.ts';
 
 export interface Shown {
   readonly text: string;

@@ -2,8 +2,8 @@
  * A time limit that runs down only while this process can run. A laptop's sleep, a paused container and the wait for a
  * core on a starved machine do not count, since no progress was possible then.
  */
-import { meterCoreTimes } from '../platform/core-times.js';
-import { clearTimeout, performance, setTimeout } from './real-time.js';
+import { meterCoreTimes } from '../platform/core-times.ts';
+import { clearTimeout, performance, setTimeout } from './real-time.ts';
 
 const TICK_MS = 500;
 /** If a tick comes later than this, the process stood still. */

@@ -1,5 +1,5 @@
 /** The time as an input, so that the same code waits in a real cluster and in a simulated one. */
-import { clearTimeout, Date, performance, setImmediate, setTimeout } from './real-time.js';
+import { clearTimeout, Date, performance, setImmediate, setTimeout } from './real-time.ts';
 
 export interface Clock {
   /** In ms. It never goes back. */

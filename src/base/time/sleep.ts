@@ -1,6 +1,6 @@
 /** A pause in real time, also while the user's test has installed fake timers. */
-import { ClusterError } from '../errors/errors.js';
-import { clearTimeout, setTimeout } from './real-time.js';
+import { ClusterError } from '../errors/errors.ts';
+import { clearTimeout, setTimeout } from './real-time.ts';
 
 /** Rejects with `Aborted`. With `ref: false`, the wait does not keep the process alive. */
 export function sleep(ms: number, signal?: AbortSignal, { ref = true } = {}): Promise<void> {

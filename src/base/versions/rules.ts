@@ -10,7 +10,7 @@
  * versions, such operations fail with `UnknownOperation`, and such fields are ignored. The wording of errors is not a
  * rule, since digests exclude it.
  */
-import { ClusterError } from '../errors/errors.js';
+import { ClusterError } from '../errors/errors.ts';
 
 /** What each version changed. The position in the list is the version's number. */
 const VERSIONS = [

@@ -1,8 +1,8 @@
 /** The Node that runs this program, as the packages for one platform carry it. */
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { read, type Files } from './files.js';
-import { runTool } from './tools.js';
+import { read, type Files } from './files.ts';
+import { runTool } from './tools.ts';
 
 export interface CarriedNode {
   readonly files: Files;

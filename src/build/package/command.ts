@@ -1,7 +1,7 @@
 /** What the commands `package` and `release` share: how they read a folder's name, and how they report. */
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
-import { oneLine } from '../../base/text/printable.js';
+import { oneLine } from '../../base/text/printable.ts';
 
 export const tell = (line: string): boolean => process.stderr.write(`${line}\n`);
 

@@ -1,9 +1,9 @@
 /** The layout of the tarball, the wheels and the archive. */
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { onWindows } from '../../base/platform/system.js';
-import { platform } from './carried-node.js';
-import { listContents } from './contents.js';
+import { onWindows } from '../../base/platform/system.ts';
+import { platform } from './carried-node.ts';
+import { listContents } from './contents.ts';
 import {
   below,
   digest,
@@ -15,10 +15,10 @@ import {
   zip,
   type Files,
   type Package,
-} from './files.js';
-import { readManifest } from './manifest.js';
-import { wheelMetadata } from './metadata.js';
-import { runTool, temporaryFolder } from './tools.js';
+} from './files.ts';
+import { readManifest } from './manifest.ts';
+import { wheelMetadata } from './metadata.ts';
+import { runTool, temporaryFolder } from './tools.ts';
 
 /** Builds the npm tarball from a copy of the checkout, because its package.json must differ. */
 export async function tarball(manifest = readManifest(), replaced: Files = {}): Promise<Package> {

@@ -12,9 +12,9 @@ import {
   type Content,
   type Files,
   type Package,
-} from './files.js';
-import { readAddress, readManifest } from './manifest.js';
-import { runTool, temporaryFolder } from './tools.js';
+} from './files.ts';
+import { readAddress, readManifest } from './manifest.ts';
+import { runTool, temporaryFolder } from './tools.ts';
 
 export type Artifact = 'conclave-junit' | 'conclave-embedded-kafka';
 

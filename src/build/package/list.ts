@@ -1,10 +1,10 @@
 /** All packages by their names. What several of them hold is made only once. */
-import { platform, readNode } from './carried-node.js';
-import type { Files, Package } from './files.js';
-import { archive, tarball, wheel } from './formats.js';
-import { compileJava, embeddedKafkaJar, findClassPath, jar, javadocJar, sourcesJar } from './jars.js';
-import { labelledContainerfile } from './metadata.js';
-import { readRuntime } from './runtime.js';
+import { platform, readNode } from './carried-node.ts';
+import type { Files, Package } from './files.ts';
+import { archive, tarball, wheel } from './formats.ts';
+import { compileJava, embeddedKafkaJar, findClassPath, jar, javadocJar, sourcesJar } from './jars.ts';
+import { labelledContainerfile } from './metadata.ts';
+import { readRuntime } from './runtime.ts';
 
 function once<Value>(make: () => Value): () => Value {
   let value: Value | undefined;

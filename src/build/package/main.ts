@@ -2,8 +2,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { readOrExit, resolveFolder, tell } from './command.js';
-import { PACKAGES } from './list.js';
+import { readOrExit, resolveFolder, tell } from './command.ts';
+import { PACKAGES } from './list.ts';
 
 const USAGE = `Usage: npm run package -- [--out FOLDER] [${[...PACKAGES.keys()].join(' | ')}]...`;
 

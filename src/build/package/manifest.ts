@@ -1,6 +1,6 @@
 /** What package.json says about the project. The metadata of every package comes from here. */
 import { readFileSync } from 'node:fs';
-import { parseAddress, type Address } from './address.js';
+import { parseAddress, type Address } from './address.ts';
 
 export interface Manifest {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** How the wheel and the container image describe themselves. */
-import { readText, text, type Content } from './files.js';
-import { readAddress, readManifest } from './manifest.js';
+import { readText, text, type Content } from './files.ts';
+import { readAddress, readManifest } from './manifest.ts';
 
 const CLASSIFIERS = [
   'Development Status :: 4 - Beta',

@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readManifest } from './manifest.js';
+import { readManifest } from './manifest.ts';
 
 const FOLDERS = ['.github', 'src', 'actors', 'test', 'bench'];
 const CHECKED_FILE = /(\.md|\.ya?ml|\.gradle|\.kts|\.toml|pom\.xml|go\.mod|Containerfile)$/;

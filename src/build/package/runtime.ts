@@ -1,8 +1,8 @@
 /** The runtime: the built program with the packages that it loads. It is the same in each wheel, jar and archive. */
 import { readFileSync } from 'node:fs';
-import { listContents } from './contents.js';
-import { below, read, readFolder, text, type Files } from './files.js';
-import { readManifest } from './manifest.js';
+import { listContents } from './contents.ts';
+import { below, read, readFolder, text, type Files } from './files.ts';
+import { readManifest } from './manifest.ts';
 
 interface Lock {
   readonly packages: Readonly<Record<string, { dev?: boolean; optional?: boolean }>>;

@@ -1,10 +1,10 @@
 /** `conclave export`: prints the content of a data folder or of a running cluster in the format of another tool. */
 
-import { writeKafkaTopics, writeKcatMetadata, writeReassignment } from '../../index.js';
-import type { ClusterMetadata } from '../../index.js';
-import { usageError } from '../errors.js';
-import type { ExportRequest } from './file-commands.js';
-import { locationOf } from './location.js';
+import { writeKafkaTopics, writeKcatMetadata, writeReassignment } from '../../index.ts';
+import type { ClusterMetadata } from '../../index.ts';
+import { usageError } from '../errors.ts';
+import type { ExportRequest } from './file-commands.ts';
+import { locationOf } from './location.ts';
 
 /** Returns the text without a final line break. */
 export async function exportText(request: ExportRequest, interrupt: AbortSignal): Promise<string> {

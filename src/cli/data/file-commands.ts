@@ -1,13 +1,13 @@
 /** The arguments and options of `import` and `export`, which read and write the files of other tools. */
 import { Command, Option } from 'commander';
-import { must } from '../../base/errors/assert.js';
-import type { KafkaTopicOptions } from '../../index.js';
-import type { FileFormat } from '../input/import-file.js';
-import { usageError } from '../errors.js';
-import { offsetOption, outputOption, timeoutOption, type OutputFormat } from '../options.js';
-import { tokenOption, urlOption } from '../remote/verbs.js';
-import { locationFor, type ParsedLocation } from './location-options.js';
-import type { LocationRequest } from './location.js';
+import { must } from '../../base/errors/assert.ts';
+import type { KafkaTopicOptions } from '../../index.ts';
+import type { FileFormat } from '../input/import-file.ts';
+import { usageError } from '../errors.ts';
+import { offsetOption, outputOption, timeoutOption, type OutputFormat } from '../options.ts';
+import { tokenOption, urlOption } from '../remote/verbs.ts';
+import { locationFor, type ParsedLocation } from './location-options.ts';
+import type { LocationRequest } from './location.ts';
 
 export interface ImportRequest {
   command: 'import';

@@ -1,7 +1,7 @@
 /** The arguments and options of the commands that read and repair the logs in a data folder. */
 import { Command, Option } from 'commander';
-import { usageError } from '../errors.js';
-import { dataOption, parseId } from '../options.js';
+import { usageError } from '../errors.ts';
+import { dataOption, parseId } from '../options.ts';
 
 export type FolderRequest =
   | { command: 'log dump'; folder: string; node: number | null }

@@ -10,21 +10,21 @@ import {
   type PartitionInfo,
   type Reassignment,
   type Wait,
-} from '../../index.js';
-import { printableJson } from '../../base/text/printable.js';
-import { asSentence, counted } from '../../base/text/words.js';
-import { NEWEST_RULES } from '../../base/versions/rules.js';
-import { completed as ended, isReassigning, reassigned as begun } from '../../metadata/partitions/reassignment.js';
-import { CommandError, ExitCode, remark } from '../errors.js';
-import type { ImportRequest } from './file-commands.js';
-import { readImportFile, type FillingFile, type ImportFile } from '../input/import-file.js';
-import { reviewInternalTopics, withDefaults, type BrokerDefaults } from '../input/topic-review.js';
-import { TimeLimit } from '../time-limit.js';
-import { locationOf, type ImportedStore } from './location.js';
-import { createProgress } from '../output/progress.js';
-import { differencesFrom, fill, missingFrom, refusalText, dryRun, type Refusal } from '../up/provision.js';
-import { coloursFor } from '../output/screen.js';
-import type { Terminal } from '../output/terminal.js';
+} from '../../index.ts';
+import { printableJson } from '../../base/text/printable.ts';
+import { asSentence, counted } from '../../base/text/words.ts';
+import { NEWEST_RULES } from '../../base/versions/rules.ts';
+import { completed as ended, isReassigning, reassigned as begun } from '../../metadata/partitions/reassignment.ts';
+import { CommandError, ExitCode, remark } from '../errors.ts';
+import type { ImportRequest } from './file-commands.ts';
+import { readImportFile, type FillingFile, type ImportFile } from '../input/import-file.ts';
+import { reviewInternalTopics, withDefaults, type BrokerDefaults } from '../input/topic-review.ts';
+import { TimeLimit } from '../time-limit.ts';
+import { locationOf, type ImportedStore } from './location.ts';
+import { createProgress } from '../output/progress.ts';
+import { differencesFrom, fill, missingFrom, refusalText, dryRun, type Refusal } from '../up/provision.ts';
+import { coloursFor } from '../output/screen.ts';
+import type { Terminal } from '../output/terminal.ts';
 
 /**
  * Reassignments per call, which applies all of them or none. This many fit into one operation, whatever the names are.

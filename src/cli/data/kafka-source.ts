@@ -4,15 +4,15 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { startCluster } from '../../index.js';
-import type { BrokerMetrics } from '../../index.js';
-import { CommandError, ExitCode, remark } from '../errors.js';
-import { WITHOUT_HEARTBEATS } from '../up/heartbeats.js';
-import type { LocationRequest } from './location.js';
-import { connect } from '../remote/remote.js';
-import { brokersToRun, runBrokers } from '../up/run-brokers.js';
-import type { Terminal } from '../output/terminal.js';
-import { packageVersion } from '../../base/versions/package-version.js';
+import { startCluster } from '../../index.ts';
+import type { BrokerMetrics } from '../../index.ts';
+import { CommandError, ExitCode, remark } from '../errors.ts';
+import { WITHOUT_HEARTBEATS } from '../up/heartbeats.ts';
+import type { LocationRequest } from './location.ts';
+import { connect } from '../remote/remote.ts';
+import { brokersToRun, runBrokers } from '../up/run-brokers.ts';
+import type { Terminal } from '../output/terminal.ts';
+import { packageVersion } from '../../base/versions/package-version.ts';
 
 /** The start timeout. After a crash, brokers read their whole logs before they serve. */
 const START_MS = 600_000;

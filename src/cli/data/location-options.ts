@@ -1,9 +1,9 @@
 /** The options by which a command line names a data folder or a running cluster. */
 import { Option, type Command } from 'commander';
-import { usageError } from '../errors.js';
-import type { LocationRequest } from './location.js';
-import { outputOption, parseTimeout, type OutputFormat } from '../options.js';
-import { givenToken, remoteRequest, tokenOption, urlOption, type RemoteRequest, type Work } from '../remote/verbs.js';
+import { usageError } from '../errors.ts';
+import type { LocationRequest } from './location.ts';
+import { outputOption, parseTimeout, type OutputFormat } from '../options.ts';
+import { givenToken, remoteRequest, tokenOption, urlOption, type RemoteRequest, type Work } from '../remote/verbs.ts';
 
 /** The options as Commander returns them. */
 export interface ParsedLocation {

@@ -3,15 +3,15 @@
  * through HTTP. `import.ts` and `export.ts` do the work.
  */
 
-import { readMetadata, startCluster } from '../../index.js';
-import type { BrokerInfo, ClusterMetadata, MetadataStore, PartitionInfo, Wait } from '../../index.js';
-import { WITHOUT_HEARTBEATS } from '../up/heartbeats.js';
-import type { BrokerDefaults } from '../input/topic-review.js';
-import type { Progress } from '../output/progress.js';
-import type { FilledStore } from '../up/provision.js';
-import { connect, segment, type Remote } from '../remote/remote.js';
-import { batchTopics } from './topic-batches.js';
-import { packageVersion } from '../../base/versions/package-version.js';
+import { readMetadata, startCluster } from '../../index.ts';
+import type { BrokerInfo, ClusterMetadata, MetadataStore, PartitionInfo, Wait } from '../../index.ts';
+import { WITHOUT_HEARTBEATS } from '../up/heartbeats.ts';
+import type { BrokerDefaults } from '../input/topic-review.ts';
+import type { Progress } from '../output/progress.ts';
+import type { FilledStore } from '../up/provision.ts';
+import { connect, segment, type Remote } from '../remote/remote.ts';
+import { batchTopics } from './topic-batches.ts';
+import { packageVersion } from '../../base/versions/package-version.ts';
 
 /** A request with this many partitions stays within the size limit, whatever their names are. */
 const PARTITIONS_AT_ONCE = 1_000;

@@ -1,16 +1,16 @@
 /** `conclave migrate`: its options and the direction of the migration. `migrate.ts` performs it. */
 
 import { Command, Option } from 'commander';
-import { usageError } from '../errors.js';
-import { addEtcdOptions, etcdTarget, givenEtcdFlag, type EtcdTarget, type ParsedEtcdOptions } from '../etcd-options.js';
+import { usageError } from '../errors.ts';
+import { addEtcdOptions, etcdTarget, givenEtcdFlag, type EtcdTarget, type ParsedEtcdOptions } from '../etcd-options.ts';
 import {
   addKafkaOptions,
   givenKafkaFlag,
   kafkaRequest,
   type MigrateToKafkaRequest,
   type ParsedKafkaOptions,
-} from './migrate-to-kafka-command.js';
-import { countUpTo, outputOption, stateMachineOption, type OutputFormat } from '../options.js';
+} from './migrate-to-kafka-command.ts';
+import { countUpTo, outputOption, stateMachineOption, type OutputFormat } from '../options.ts';
 
 export interface MigrateRequest {
   command: 'migrate';

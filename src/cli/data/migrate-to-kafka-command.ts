@@ -1,10 +1,10 @@
 /** The options of `conclave migrate --to kafka`. `migrate-to-kafka.ts` performs it. */
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { usageError } from '../errors.js';
-import type { LocationRequest } from './location.js';
-import { NUMBER_AS_HOST, withHost, type OutputFormat } from '../options.js';
-import { locationFor, type ParsedLocation } from './location-options.js';
-import { repeatable, tokenOption, urlOption } from '../remote/verbs.js';
+import { usageError } from '../errors.ts';
+import type { LocationRequest } from './location.ts';
+import { NUMBER_AS_HOST, withHost, type OutputFormat } from '../options.ts';
+import { locationFor, type ParsedLocation } from './location-options.ts';
+import { repeatable, tokenOption, urlOption } from '../remote/verbs.ts';
 
 export interface MigrateToKafkaRequest {
   command: 'migrate to kafka';

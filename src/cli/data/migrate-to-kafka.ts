@@ -1,20 +1,20 @@
 /** `conclave migrate --to kafka`: connects both clusters, and prints the progress and the result of the migration. */
-import { KafkaClient, KafkaError } from '../../kafka/client/client.js';
-import { ConnectionLost, type ConnectionFailure } from '../../kafka/client/connection.js';
-import { Network, type Security } from '../../kafka/client/network.js';
-import { migrate, type Counts } from '../../kafka/migration/migration.js';
-import { planMigration, type Plan, type PlannedTopic } from '../../kafka/migration/plan.js';
-import type { GroupsReport } from '../../kafka/migration/groups.js';
-import { printableJson } from '../../base/text/printable.js';
-import { asSentence, capitalized, counted } from '../../base/text/words.js';
-import { readClientSecurity } from '../input/client-properties.js';
-import { CommandError, ExitCode, remark } from '../errors.js';
-import { openSource } from './kafka-source.js';
-import type { MigrateToKafkaRequest } from './migrate-to-kafka-command.js';
-import { createProgress, type Progress } from '../output/progress.js';
-import { coloursFor } from '../output/screen.js';
-import { listing, type Column } from '../output/tables.js';
-import type { Terminal } from '../output/terminal.js';
+import { KafkaClient, KafkaError } from '../../kafka/client/client.ts';
+import { ConnectionLost, type ConnectionFailure } from '../../kafka/client/connection.ts';
+import { Network, type Security } from '../../kafka/client/network.ts';
+import { migrate, type Counts } from '../../kafka/migration/migration.ts';
+import { planMigration, type Plan, type PlannedTopic } from '../../kafka/migration/plan.ts';
+import type { GroupsReport } from '../../kafka/migration/groups.ts';
+import { printableJson } from '../../base/text/printable.ts';
+import { asSentence, capitalized, counted } from '../../base/text/words.ts';
+import { readClientSecurity } from '../input/client-properties.ts';
+import { CommandError, ExitCode, remark } from '../errors.ts';
+import { openSource } from './kafka-source.ts';
+import type { MigrateToKafkaRequest } from './migrate-to-kafka-command.ts';
+import { createProgress, type Progress } from '../output/progress.ts';
+import { coloursFor } from '../output/screen.ts';
+import { listing, type Column } from '../output/tables.ts';
+import type { Terminal } from '../output/terminal.ts';
 
 const BETWEEN_DRAWINGS_MS = 100;
 

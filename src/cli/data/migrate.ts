@@ -1,16 +1,16 @@
 /** `conclave migrate`: moves a state to or from etcd, and prints both sides next to each other. */
 
-import { migrateFromEtcd, migrateToEtcd } from '../../index.js';
-import type { EtcdPlace, MigratedState, MigrateReport } from '../../index.js';
-import { printable, printableJson } from '../../base/text/printable.js';
-import { counted } from '../../base/text/words.js';
-import { CommandError, ExitCode, remark } from '../errors.js';
-import { readLocation, withAdvice } from '../etcd-options.js';
-import type { MigrateRequest } from './migrate-command.js';
-import { createProgress } from '../output/progress.js';
-import { coloursFor } from '../output/screen.js';
-import { countsText, table } from '../output/tables.js';
-import type { Terminal } from '../output/terminal.js';
+import { migrateFromEtcd, migrateToEtcd } from '../../index.ts';
+import type { EtcdPlace, MigratedState, MigrateReport } from '../../index.ts';
+import { printable, printableJson } from '../../base/text/printable.ts';
+import { counted } from '../../base/text/words.ts';
+import { CommandError, ExitCode, remark } from '../errors.ts';
+import { readLocation, withAdvice } from '../etcd-options.ts';
+import type { MigrateRequest } from './migrate-command.ts';
+import { createProgress } from '../output/progress.ts';
+import { coloursFor } from '../output/screen.ts';
+import { countsText, table } from '../output/tables.ts';
+import type { Terminal } from '../output/terminal.ts';
 
 /** Returns the exit code. */
 export async function migrate(request: MigrateRequest, { stdout, stderr, environment }: Terminal): Promise<number> {

@@ -4,34 +4,34 @@
  */
 
 import { fileURLToPath } from 'node:url';
-import { readMachine } from '../../cluster/machine-name.js';
-import { ClusterError, inspectSnapshot, recover, repair, restoreSnapshot } from '../../index.js';
-import { dumpLog } from '../../offline/dump-log.js';
-import type { LostEntries, RepairReport, SnapshotInspection } from '../../index.js';
-import { printable, printableJson } from '../../base/text/printable.js';
-import { counted } from '../../base/text/words.js';
-import { callText } from '../../definitions/calls/call-text.js';
-import { countsOf } from '../up/check.js';
-import { commandLine } from '../../base/platform/shell.js';
-import { CommandError, ExitCode } from '../errors.js';
-import { exportText } from './export.js';
-import type { ExportRequest, ImportRequest } from './file-commands.js';
-import type { FolderRequest } from './folder-commands.js';
-import { importFile } from './import.js';
-import type { MigrateRequest } from './migrate-command.js';
-import { migrate } from './migrate.js';
-import type { MigrateToKafkaRequest } from './migrate-to-kafka-command.js';
-import { migrateToKafka } from './migrate-to-kafka.js';
-import type { OutputFormat } from '../options.js';
-import { coloursFor } from '../output/screen.js';
-import { countsText, formatBytes, topicTable } from '../output/tables.js';
-import type { Terminal } from '../output/terminal.js';
-import { saveFolder } from './save-folder.js';
-import type { SnapshotRequest } from './snapshot-command.js';
-import type { UpgradeRequest } from './upgrade-command.js';
-import { upgrade } from './upgrade.js';
-import type { VerifyFolderRequest } from './verify-command.js';
-import { verifyData } from './verify-folder.js';
+import { readMachine } from '../../cluster/machine-name.ts';
+import { ClusterError, inspectSnapshot, recover, repair, restoreSnapshot } from '../../index.ts';
+import { dumpLog } from '../../offline/dump-log.ts';
+import type { LostEntries, RepairReport, SnapshotInspection } from '../../index.ts';
+import { printable, printableJson } from '../../base/text/printable.ts';
+import { counted } from '../../base/text/words.ts';
+import { callText } from '../../definitions/calls/call-text.ts';
+import { countsOf } from '../up/check.ts';
+import { commandLine } from '../../base/platform/shell.ts';
+import { CommandError, ExitCode } from '../errors.ts';
+import { exportText } from './export.ts';
+import type { ExportRequest, ImportRequest } from './file-commands.ts';
+import type { FolderRequest } from './folder-commands.ts';
+import { importFile } from './import.ts';
+import type { MigrateRequest } from './migrate-command.ts';
+import { migrate } from './migrate.ts';
+import type { MigrateToKafkaRequest } from './migrate-to-kafka-command.ts';
+import { migrateToKafka } from './migrate-to-kafka.ts';
+import type { OutputFormat } from '../options.ts';
+import { coloursFor } from '../output/screen.ts';
+import { countsText, formatBytes, topicTable } from '../output/tables.ts';
+import type { Terminal } from '../output/terminal.ts';
+import { saveFolder } from './save-folder.ts';
+import type { SnapshotRequest } from './snapshot-command.ts';
+import type { UpgradeRequest } from './upgrade-command.ts';
+import { upgrade } from './upgrade.ts';
+import type { VerifyFolderRequest } from './verify-command.ts';
+import { verifyData } from './verify-folder.ts';
 
 export type OfflineRequest =
   | FolderRequest

@@ -1,13 +1,13 @@
 /** `conclave snapshot save --data`: backs up the folder of a stopped cluster. */
-import { readMachine } from '../../cluster/machine-name.js';
-import { backUp } from '../../offline/back-up.js';
-import { printable, printableJson } from '../../base/text/printable.js';
-import { ExitCode } from '../errors.js';
-import { createProgress } from '../output/progress.js';
-import { coloursFor } from '../output/screen.js';
-import type { Terminal } from '../output/terminal.js';
-import type { SaveFolderRequest } from './snapshot-command.js';
-import { TimeLimit } from '../time-limit.js';
+import { readMachine } from '../../cluster/machine-name.ts';
+import { backUp } from '../../offline/back-up.ts';
+import { printable, printableJson } from '../../base/text/printable.ts';
+import { ExitCode } from '../errors.ts';
+import { createProgress } from '../output/progress.ts';
+import { coloursFor } from '../output/screen.ts';
+import type { Terminal } from '../output/terminal.ts';
+import type { SaveFolderRequest } from './snapshot-command.ts';
+import { TimeLimit } from '../time-limit.ts';
 
 /** Returns the exit code. */
 export async function saveFolder(request: SaveFolderRequest, terminal: Terminal): Promise<number> {

@@ -1,17 +1,17 @@
 /** The arguments and options of `conclave snapshot`. */
 import { Command, Option } from 'commander';
-import { usageError } from '../errors.js';
-import { countUpTo, dataOption, outputOption, stateMachineOption, type OutputFormat } from '../options.js';
-import { saveRunning } from '../remote/save-snapshot.js';
-import { done } from '../remote/verb-result.js';
-import { remoteRequest, verb, type ParsedRemoteOptions, type RemoteRequest, type Work } from '../remote/verbs.js';
+import { usageError } from '../errors.ts';
+import { countUpTo, dataOption, outputOption, stateMachineOption, type OutputFormat } from '../options.ts';
+import { saveRunning } from '../remote/save-snapshot.ts';
+import { done } from '../remote/verb-result.ts';
+import { remoteRequest, verb, type ParsedRemoteOptions, type RemoteRequest, type Work } from '../remote/verbs.ts';
 import {
   addSourceOptions,
   locationFor,
   onRunningCluster,
   optionalTimeout,
   type ParsedSource,
-} from './location-options.js';
+} from './location-options.ts';
 
 export type SnapshotRequest =
   | { command: 'snapshot inspect'; file: string; output: OutputFormat }

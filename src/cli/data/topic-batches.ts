@@ -1,7 +1,7 @@
 /** Creates topics in a running cluster with few requests, since a service limits their rate. */
-import { serviceLimits } from '../../service/limits.js';
-import type { ErrorBody } from '../../service/requests/error-response.js';
-import { ServiceError } from '../remote/remote.js';
+import { serviceLimits } from '../../service/limits.ts';
+import type { ErrorBody } from '../../service/requests/error-response.ts';
+import { ServiceError } from '../remote/remote.ts';
 
 /** Leaves room for the rest of the body. */
 const MAX_BATCH_BYTES = serviceLimits.bodyBytes / 2;

@@ -1,17 +1,17 @@
 /** `conclave upgrade`: its options, and its request to a running process. `upgrade.ts` has the form that uses etcd. */
 
 import { Command, Option } from 'commander';
-import { counted } from '../../base/text/words.js';
-import { addEtcdOptions, etcdTarget, givenEtcdFlag, type EtcdTarget, type ParsedEtcdOptions } from '../etcd-options.js';
-import { outputOption, type OutputFormat } from '../options.js';
-import type { UpgradeResponse } from '../../service/routes/upgrade-route.js';
-import { ExitCode, remark, usageError } from '../errors.js';
-import { ServiceError } from '../remote/remote.js';
-import type { Terminal } from '../output/terminal.js';
-import { done } from '../remote/verb-result.js';
-import { parseToken, parseUrl, type RemoteRequest, type Work } from '../remote/verbs.js';
-import { warningInCommandTerms } from '../rewording.js';
-import { onRunningCluster, optionalTimeout, type ParsedSource } from './location-options.js';
+import { counted } from '../../base/text/words.ts';
+import { addEtcdOptions, etcdTarget, givenEtcdFlag, type EtcdTarget, type ParsedEtcdOptions } from '../etcd-options.ts';
+import { outputOption, type OutputFormat } from '../options.ts';
+import type { UpgradeResponse } from '../../service/routes/upgrade-route.ts';
+import { ExitCode, remark, usageError } from '../errors.ts';
+import { ServiceError } from '../remote/remote.ts';
+import type { Terminal } from '../output/terminal.ts';
+import { done } from '../remote/verb-result.ts';
+import { parseToken, parseUrl, type RemoteRequest, type Work } from '../remote/verbs.ts';
+import { warningInCommandTerms } from '../rewording.ts';
+import { onRunningCluster, optionalTimeout, type ParsedSource } from './location-options.ts';
 
 export interface UpgradeRequest {
   command: 'upgrade';

@@ -1,11 +1,11 @@
 /** `conclave upgrade` without `--url`: activates the newest metadata rules on an etcd prefix. */
 
-import { upgradeRules, type UpgradeReport } from '../../index.js';
-import { printableJson } from '../../base/text/printable.js';
-import { ExitCode } from '../errors.js';
-import { readLocation, withAdvice } from '../etcd-options.js';
-import type { Terminal } from '../output/terminal.js';
-import type { UpgradeRequest } from './upgrade-command.js';
+import { upgradeRules, type UpgradeReport } from '../../index.ts';
+import { printableJson } from '../../base/text/printable.ts';
+import { ExitCode } from '../errors.ts';
+import { readLocation, withAdvice } from '../etcd-options.ts';
+import type { Terminal } from '../output/terminal.ts';
+import type { UpgradeRequest } from './upgrade-command.ts';
 
 /** Returns the exit code. */
 export async function upgrade(request: UpgradeRequest, { stdout }: Terminal): Promise<number> {

@@ -1,15 +1,15 @@
 /** The options of `conclave verify`. */
 import { Command } from 'commander';
-import type { OutputFormat } from '../options.js';
-import type { RemoteRequest } from '../remote/verbs.js';
-import { verifyRunning } from '../remote/verify.js';
+import type { OutputFormat } from '../options.ts';
+import type { RemoteRequest } from '../remote/verbs.ts';
+import { verifyRunning } from '../remote/verify.ts';
 import {
   addSourceOptions,
   locationFor,
   onRunningCluster,
   optionalTimeout,
   type ParsedSource,
-} from './location-options.js';
+} from './location-options.ts';
 
 export interface VerifyFolderRequest {
   command: 'verify';

@@ -1,13 +1,13 @@
 /** `conclave verify --data`: prints the state of each node's files, and the remedy for any damage. */
-import { commandLine } from '../../base/platform/shell.js';
-import { ClusterError } from '../../base/errors/errors.js';
-import { verifyFolder, type FolderReport, type VerifiedNode } from '../../offline/verify-folder.js';
-import { printable, printableJson } from '../../base/text/printable.js';
-import { CommandError, ExitCode } from '../errors.js';
-import { createProgress } from '../output/progress.js';
-import { coloursFor } from '../output/screen.js';
-import type { Terminal } from '../output/terminal.js';
-import type { VerifyFolderRequest } from './verify-command.js';
+import { commandLine } from '../../base/platform/shell.ts';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { verifyFolder, type FolderReport, type VerifiedNode } from '../../offline/verify-folder.ts';
+import { printable, printableJson } from '../../base/text/printable.ts';
+import { CommandError, ExitCode } from '../errors.ts';
+import { createProgress } from '../output/progress.ts';
+import { coloursFor } from '../output/screen.ts';
+import type { Terminal } from '../output/terminal.ts';
+import type { VerifyFolderRequest } from './verify-command.ts';
 
 /** Returns the exit code. */
 export async function verifyData({ data, output }: VerifyFolderRequest, terminal: Terminal): Promise<number> {

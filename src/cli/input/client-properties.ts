@@ -3,18 +3,18 @@
  * and finds how to connect: TLS, certificates, user name and password. It knows the names of the Java client and those
  * of librdkafka. Other properties have no effect.
  */
-import type { Credentials } from '../../kafka/client/authentication.js';
-import type { TlsOptions } from '../../kafka/client/connection.js';
-import { optionsOf, readJaas } from '../../kafka/client/jaas-config.js';
-import type { Security } from '../../kafka/client/network.js';
-import { strictPem } from '../../kafka/client/pem-text.js';
-import { readKeystore, readTruststore } from '../../kafka/client/stores/read-stores.js';
-import { UnreadableStore } from '../../kafka/client/stores/store.js';
-import { describeError, usageError } from '../errors.js';
-import { expandHome } from '../options.js';
-import { readProperties, type Properties } from './properties-file.js';
-import { readBytes } from './text-file.js';
-import { asSentence } from '../../base/text/words.js';
+import type { Credentials } from '../../kafka/client/authentication.ts';
+import type { TlsOptions } from '../../kafka/client/connection.ts';
+import { optionsOf, readJaas } from '../../kafka/client/jaas-config.ts';
+import type { Security } from '../../kafka/client/network.ts';
+import { strictPem } from '../../kafka/client/pem-text.ts';
+import { readKeystore, readTruststore } from '../../kafka/client/stores/read-stores.ts';
+import { UnreadableStore } from '../../kafka/client/stores/store.ts';
+import { describeError, usageError } from '../errors.ts';
+import { expandHome } from '../options.ts';
+import { readProperties, type Properties } from './properties-file.ts';
+import { readBytes } from './text-file.ts';
+import { asSentence } from '../../base/text/words.ts';
 
 const PROTOCOLS: Readonly<Record<string, { readonly tls: boolean; readonly sasl: boolean }>> = {
   PLAINTEXT: { tls: false, sasl: false },

@@ -3,11 +3,11 @@
  * and wurstmeister do when they start.
  */
 import { existsSync } from 'node:fs';
-import { namedTopic, TOPIC_FORM, type NamedTopic } from '../up/broker-config-options.js';
-import { describeError, usageError } from '../errors.js';
-import { loginsInJaasFile, loginsOfBitnami, settingFor } from './image-users.js';
-import { propertyValue } from './properties-file.js';
-import { readTextFile } from './text-file.js';
+import { namedTopic, TOPIC_FORM, type NamedTopic } from '../up/broker-config-options.ts';
+import { describeError, usageError } from '../errors.ts';
+import { loginsInJaasFile, loginsOfBitnami, settingFor } from './image-users.ts';
+import { propertyValue } from './properties-file.ts';
+import { readTextFile } from './text-file.ts';
 
 type Settings = Map<string, string>;
 

@@ -1,7 +1,7 @@
 /** Finds the users of a Kafka container: in the JAAS file that `KAFKA_OPTS` names, and in Bitnami's variables. */
-import { BROKER_SECTION, readJaas, writeJaas } from '../../kafka/client/jaas-config.js';
-import { usageError } from '../errors.js';
-import { readTextFile } from './text-file.js';
+import { BROKER_SECTION, readJaas, writeJaas } from '../../kafka/client/jaas-config.ts';
+import { usageError } from '../errors.ts';
+import { readTextFile } from './text-file.ts';
 
 /** The name of a setting, and JAAS options to add to it. */
 export type Logins = readonly [setting: string, options: string];

@@ -4,15 +4,15 @@
  * names, counts and values are acceptable.
  */
 
-import { ClusterError, readKcatMetadata, readReassignment } from '../../index.js';
-import type { KcatMetadata, KcatTopic, NewBroker, NewPartition, Reassignment, TopicConfig } from '../../index.js';
-import { warn as warnOfProcess } from '../../base/errors/warn.js';
-import { parseJson } from '../../base/input/json.js';
-import { isObject } from '../../base/input/objects.js';
-import { requireJson } from '../../metadata/formats/json-input.js';
-import { isGenerated } from '../../metadata/formats/reassignment.js';
-import { usageError } from '../errors.js';
-import { readTextFile } from './text-file.js';
+import { ClusterError, readKcatMetadata, readReassignment } from '../../index.ts';
+import type { KcatMetadata, KcatTopic, NewBroker, NewPartition, Reassignment, TopicConfig } from '../../index.ts';
+import { warn as warnOfProcess } from '../../base/errors/warn.ts';
+import { parseJson } from '../../base/input/json.ts';
+import { isObject } from '../../base/input/objects.ts';
+import { requireJson } from '../../metadata/formats/json-input.ts';
+import { isGenerated } from '../../metadata/formats/reassignment.ts';
+import { usageError } from '../errors.ts';
+import { readTextFile } from './text-file.ts';
 
 export type ImportFile = FillingFile | ReassignmentFile;
 
@@ -81,7 +81,7 @@ export async function readImportFile(
 }
 
 async function readTopics(path: string, text: string, warn: (line: string) => void): Promise<WantedTopic[]> {
-  const { parseKafkaTopics } = await import('../../metadata/formats/parse-kafka-topics.js');
+  const { parseKafkaTopics } = await import('../../metadata/formats/parse-kafka-topics.ts');
   const withoutPartitions = new Set<string>();
   const topics = parseKafkaTopics(text, {
     onWarning: (message, line) => warn(`${path}:${line}: ${message}`),

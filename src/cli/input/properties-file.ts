@@ -1,9 +1,9 @@
 /** Reads Java's properties files, in which Kafka's brokers and clients keep their settings. */
 import { getProperties } from 'properties-file';
 import { unescapeContent } from 'properties-file/unescape';
-import { attempt } from '../../base/errors/attempt.js';
-import { usageError } from '../errors.js';
-import { readTextFile } from './text-file.js';
+import { attempt } from '../../base/errors/attempt.ts';
+import { usageError } from '../errors.ts';
+import { readTextFile } from './text-file.ts';
 
 /** If a name appears twice, its last value wins. Values are trimmed, as Kafka trims them. */
 export type Properties = ReadonlyMap<string, string>;

@@ -1,11 +1,11 @@
 /** Reads the files and pipes that options and settings name, each of them only once. `-` is stdin. */
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { keptFiles } from '../../base/input/kept-files.js';
-import { standsForStdin } from '../../base/platform/stdin.js';
-import { causeOf } from '../../base/errors/system-errors.js';
-import { decodeText } from '../../base/input/text-input.js';
-import { usageError } from '../errors.js';
+import { keptFiles } from '../../base/input/kept-files.ts';
+import { standsForStdin } from '../../base/platform/stdin.ts';
+import { causeOf } from '../../base/errors/system-errors.ts';
+import { decodeText } from '../../base/input/text-input.ts';
+import { usageError } from '../errors.ts';
 
 /** The file size limit, since Node cannot hold longer strings. */
 const MAX_MIB = 500;

@@ -1,6 +1,6 @@
 /** Makes of the topics of a file what Kafka would make of them. */
-import { INTERNAL_TOPICS } from '../../kafka/protocol/internal-topics.js';
-import type { WantedTopic } from './import-file.js';
+import { INTERNAL_TOPICS } from '../../kafka/protocol/internal-topics.ts';
+import type { WantedTopic } from './import-file.ts';
 
 export interface BrokerDefaults {
   /** The number of brokers. */

@@ -1,9 +1,9 @@
 /** Reads the users of Kafka clients from a file, whose name decides its format. No error or warning has a password. */
 import { extname } from 'node:path';
-import { parseJson } from '../../base/input/json.js';
-import { BROKER_SECTION, optionsOf, readJaas } from '../../kafka/client/jaas-config.js';
-import { usageError } from '../errors.js';
-import { readTextFile } from './text-file.js';
+import { parseJson } from '../../base/input/json.ts';
+import { BROKER_SECTION, optionsOf, readJaas } from '../../kafka/client/jaas-config.ts';
+import { usageError } from '../errors.ts';
+import { readTextFile } from './text-file.ts';
 
 interface Report {
   readonly refuse: (line: number, problem: string) => never;

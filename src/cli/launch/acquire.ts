@@ -1,16 +1,16 @@
 /** Gets a cluster for a launcher: a new one in this process, or a loan of the one that `run` or `drill` provides. */
 
-import type { Cluster } from '../../index.js';
-import type { ErrorBody } from '../../service/requests/error-response.js';
-import { messageOf } from '../../base/errors/errors.js';
-import type { SendToService, ServiceResponse } from '../../service/direct-calls.js';
-import { CommandError, ExitCode, usageError } from '../errors.js';
-import type { Terminal } from '../output/terminal.js';
-import { demandSameMajor } from '../same-major.js';
-import { packageVersion } from '../../base/versions/package-version.js';
-import { GIVEN_VARIABLE, LAUNCH_DEFAULTS, type LaunchRequest } from './launch-command.js';
-import type { Launched } from './cluster-pool.js';
-import { asSentence } from '../../base/text/words.js';
+import type { Cluster } from '../../index.ts';
+import type { ErrorBody } from '../../service/requests/error-response.ts';
+import { messageOf } from '../../base/errors/errors.ts';
+import type { SendToService, ServiceResponse } from '../../service/direct-calls.ts';
+import { CommandError, ExitCode, usageError } from '../errors.ts';
+import type { Terminal } from '../output/terminal.ts';
+import { demandSameMajor } from '../same-major.ts';
+import { packageVersion } from '../../base/versions/package-version.ts';
+import { GIVEN_VARIABLE, LAUNCH_DEFAULTS, type LaunchRequest } from './launch-command.ts';
+import type { Launched } from './cluster-pool.ts';
+import { asSentence } from '../../base/text/words.ts';
 
 export interface Acquired {
   readonly launched: Launched;
@@ -33,11 +33,11 @@ export function acquire(request: LaunchRequest, terminal: Terminal, borrower: st
 
 async function startOwn({ cluster: options, wanted }: LaunchRequest, terminal: Terminal): Promise<Acquired> {
   const [{ startServed }, { launchedOf, tracing }] = await Promise.all([
-    import('../up/up.js'),
-    import('./cluster-pool.js'),
+    import('../up/up.ts'),
+    import('./cluster-pool.ts'),
   ]);
-  const { baselinesOf } = await import('../../service/isolation/baselines.js');
-  const { useTestOptions } = await import('../../service/isolation/test-options.js');
+  const { baselinesOf } = await import('../../service/isolation/baselines.ts');
+  const { useTestOptions } = await import('../../service/isolation/test-options.ts');
   const served = await startServed(options, terminal, LAUNCH_DEFAULTS, {
     ...tracing(options, terminal),
     isUnrefed: true,
@@ -70,7 +70,7 @@ async function borrow(url: string, request: LaunchRequest, terminal: Terminal, b
       `The cluster was started by conclave run or drill. Pass ${request.ownFlags.join(', ')} to that command instead.`,
     );
   }
-  const { Requester } = await import('./requester.js');
+  const { Requester } = await import('./requester.ts');
   const requester = new Requester();
   try {
     const headers = headersWith(request.cluster.token, { 'conclave-borrower': borrower });

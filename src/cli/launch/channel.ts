@@ -8,11 +8,11 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { isObject } from '../../base/input/objects.js';
-import { causeOf } from '../../base/errors/system-errors.js';
-import { CommandError, ExitCode, usageError } from '../errors.js';
-import type { Launched } from './cluster-pool.js';
-import { parseJson } from '../../base/input/json.js';
+import { isObject } from '../../base/input/objects.ts';
+import { causeOf } from '../../base/errors/system-errors.ts';
+import { CommandError, ExitCode, usageError } from '../errors.ts';
+import type { Launched } from './cluster-pool.ts';
+import { parseJson } from '../../base/input/json.ts';
 
 /** The first line on stdin, as JSON in UTF-8. */
 export interface LauncherInput {

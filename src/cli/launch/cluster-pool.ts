@@ -6,24 +6,24 @@
 import { EventEmitter, once } from 'node:events';
 import { resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { TestMarks } from '../../drill/runs/test-marks.js';
-import { invalid, messageOf } from '../../base/errors/errors.js';
-import type { Baseline, Cluster, TestOptions, TopicInfo } from '../../index.js';
-import { isObject } from '../../base/input/objects.js';
-import { baselinesOf, topicsIn } from '../../service/isolation/baselines.js';
-import type { AroundReset, Lending } from '../../service/parts.js';
-import { useTestOptions } from '../../service/isolation/test-options.js';
-import type { Terminal } from '../output/terminal.js';
-import { RUN_DEFAULTS, type TestCommand } from '../run/run-command.js';
-import { fillVariables } from '../run/address-templates.js';
-import { holdsSecret } from '../run/secrets.js';
-import { namedTopic, TOPIC_FORM, type NamedTopic } from '../up/broker-config-options.js';
-import type { ClusterRequest } from '../up/up-command.js';
-import { wantedTopic } from '../up/up-filling.js';
-import { startServed, type ServedCluster } from '../up/up.js';
-import { GIVEN_VARIABLE, type ClusterRequirements } from './launch-command.js';
-import { asSentence } from '../../base/text/words.js';
-import { packageVersion } from '../../base/versions/package-version.js';
+import { TestMarks } from '../../drill/runs/test-marks.ts';
+import { invalid, messageOf } from '../../base/errors/errors.ts';
+import type { Baseline, Cluster, TestOptions, TopicInfo } from '../../index.ts';
+import { isObject } from '../../base/input/objects.ts';
+import { baselinesOf, topicsIn } from '../../service/isolation/baselines.ts';
+import type { AroundReset, Lending } from '../../service/parts.ts';
+import { useTestOptions } from '../../service/isolation/test-options.ts';
+import type { Terminal } from '../output/terminal.ts';
+import { RUN_DEFAULTS, type TestCommand } from '../run/run-command.ts';
+import { fillVariables } from '../run/address-templates.ts';
+import { holdsSecret } from '../run/secrets.ts';
+import { namedTopic, TOPIC_FORM, type NamedTopic } from '../up/broker-config-options.ts';
+import type { ClusterRequest } from '../up/up-command.ts';
+import { wantedTopic } from '../up/up-filling.ts';
+import { startServed, type ServedCluster } from '../up/up.ts';
+import { GIVEN_VARIABLE, type ClusterRequirements } from './launch-command.ts';
+import { asSentence } from '../../base/text/words.ts';
+import { packageVersion } from '../../base/versions/package-version.ts';
 
 /** What a launcher learns about its cluster. */
 export interface Launched {
@@ -106,7 +106,7 @@ export function launchedOf(served: ServedCluster, naming: Naming, isGiven: boole
 /** Sets up tracing. Its code is loaded lazily, since most tests keep no trace. */
 export function tracing(options: ClusterRequest, { environment }: Terminal): Lending {
   return {
-    traceTest: async (cluster) => (await import('../run/run-trace.js')).traceTest(cluster, options, environment),
+    traceTest: async (cluster) => (await import('../run/run-trace.ts')).traceTest(cluster, options, environment),
   };
 }
 

@@ -2,12 +2,12 @@
 
 import { resolve } from 'node:path';
 import { Command, CommanderError } from 'commander';
-import { must } from '../../base/errors/assert.js';
-import type { TestOptions } from '../../index.js';
-import { unknownName } from '../../base/input/known-names.js';
-import { isObject } from '../../base/input/objects.js';
-import { usageError } from '../errors.js';
-import { countUpTo } from '../options.js';
+import { must } from '../../base/errors/assert.ts';
+import type { TestOptions } from '../../index.ts';
+import { unknownName } from '../../base/input/known-names.ts';
+import { isObject } from '../../base/input/objects.ts';
+import { usageError } from '../errors.ts';
+import { countUpTo } from '../options.ts';
 import {
   commitsOption,
   keptTopicOption,
@@ -15,18 +15,18 @@ import {
   testFlagsOf,
   testOptionsIn,
   type ParsedTestOptions,
-} from '../remote/test-options.js';
-import { repeatable } from '../remote/verbs.js';
-import { parseSetting } from '../up/broker-config-options.js';
+} from '../remote/test-options.ts';
+import { repeatable } from '../remote/verbs.ts';
+import { parseSetting } from '../up/broker-config-options.ts';
 import {
   addClusterOptions,
   clusterRequest,
   type ClusterDefaults,
   type ClusterRequest,
   type ParsedClusterOptions,
-} from '../up/up-command.js';
-import { defaultsOfImage, isBeforeKafka4 } from './image-defaults.js';
-import { capitalized } from '../../base/text/words.js';
+} from '../up/up-command.ts';
+import { defaultsOfImage, isBeforeKafka4 } from './image-defaults.ts';
+import { capitalized } from '../../base/text/words.ts';
 
 export interface LaunchRequest {
   command: 'launch';

@@ -4,13 +4,13 @@
  */
 
 import { once } from 'node:events';
-import { printableJson } from '../../base/text/printable.js';
-import { parseCommandLine } from '../command-line.js';
-import { ExitCode, usageError } from '../errors.js';
-import type { Terminal } from '../output/terminal.js';
-import { acquire } from './acquire.js';
-import { answer, readOrder, type LauncherInput } from './channel.js';
-import { flagsOf, type LaunchRequest } from './launch-command.js';
+import { printableJson } from '../../base/text/printable.ts';
+import { parseCommandLine } from '../command-line.ts';
+import { ExitCode, usageError } from '../errors.ts';
+import type { Terminal } from '../output/terminal.ts';
+import { acquire } from './acquire.ts';
+import { answer, readOrder, type LauncherInput } from './channel.ts';
+import { flagsOf, type LaunchRequest } from './launch-command.ts';
 
 const PARENT_CHECK_MS = 500;
 

@@ -1,9 +1,9 @@
 /** The worker thread of `Requester`: it sends each request that is posted to it, and posts the response. */
 import { Agent, request, type IncomingMessage } from 'node:http';
 import { parentPort, type MessagePort } from 'node:worker_threads';
-import { causeOf } from '../../base/errors/system-errors.js';
-import type { ServiceResponse, ServiceRequest } from '../../service/direct-calls.js';
-import { VERSION_HEADER } from '../same-major.js';
+import { causeOf } from '../../base/errors/system-errors.ts';
+import type { ServiceResponse, ServiceRequest } from '../../service/direct-calls.ts';
+import { VERSION_HEADER } from '../same-major.ts';
 
 export interface Posted extends Omit<ServiceRequest, 'callbacks'> {
   readonly url: string;

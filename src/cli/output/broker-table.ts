@@ -1,7 +1,7 @@
 /** The columns for a broker's current work: whether it runs, the partitions that it leads, and its message rates. */
 
-import type { BrokerCounts, BrokerMetrics } from '../../index.js';
-import type { Column } from './tables.js';
+import type { BrokerCounts, BrokerMetrics } from '../../index.ts';
+import type { Column } from './tables.ts';
 
 export interface RunningState {
   /** `record` means that the broker exists only in the metadata, so no Kafka client can connect to it. */

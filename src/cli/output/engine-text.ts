@@ -1,7 +1,7 @@
 /** Formats the status of a store on etcd, with its controller and its log, and names a user's state machine. */
 
-import type { EtcdStatus } from '../../index.js';
-import { formatBytes } from './tables.js';
+import type { EtcdStatus } from '../../index.ts';
+import { formatBytes } from './tables.ts';
 
 const SHOWN_LENGTH = 8;
 

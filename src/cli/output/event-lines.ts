@@ -1,12 +1,12 @@
 /** The events of a cluster as text, one line each, as `conclave watch` prints them for people. */
 
-import type { ClusterEvent, ClusterStatus, EtcdStatus, HealthProblem, TopicInfo } from '../../index.js';
-import { changedSettingsOf } from '../../metadata/settings/kafka-settings.js';
-import { faultsEventText } from '../../cluster/faults/link-fault-text.js';
-import { describeTransfer } from '../../cluster/leadership/transfer-reason.js';
-import { isEtcd } from '../../etcd/is-etcd.js';
-import { printable } from '../../base/text/printable.js';
-import { processText } from './engine-text.js';
+import type { ClusterEvent, ClusterStatus, EtcdStatus, HealthProblem, TopicInfo } from '../../index.ts';
+import { changedSettingsOf } from '../../metadata/settings/kafka-settings.ts';
+import { faultsEventText } from '../../cluster/faults/link-fault-text.ts';
+import { describeTransfer } from '../../cluster/leadership/transfer-reason.ts';
+import { isEtcd } from '../../etcd/is-etcd.ts';
+import { printable } from '../../base/text/printable.ts';
+import { processText } from './engine-text.ts';
 
 /** A change of the metadata as received in JSON. Newer services may send unknown kinds. */
 export interface ChangedRecord {

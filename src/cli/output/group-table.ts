@@ -1,7 +1,7 @@
 /** The table of consumer groups, with the number of unread messages. */
 
-import type { ConsumerGroup } from '../../index.js';
-import { orDash, type Column } from './tables.js';
+import type { ConsumerGroup } from '../../index.ts';
+import { orDash, type Column } from './tables.ts';
 
 export type ListedGroup = Omit<ConsumerGroup, 'offsets' | 'partitions'>;
 

@@ -2,8 +2,8 @@
  * The log lines of a cluster on stderr: unchanged JSON, or readable text on a terminal. pino-pretty would need thirteen
  * packages for these few lines.
  */
-import { printable, printableJson } from '../../base/text/printable.js';
-import type { Colours, Screen } from './screen.js';
+import { printable, printableJson } from '../../base/text/printable.ts';
+import type { Colours, Screen } from './screen.ts';
 
 /** Pino's levels by number. A number in between belongs to the level below it. */
 const LEVELS = { 10: 'TRACE', 20: 'DEBUG', 30: 'INFO', 40: 'WARN', 50: 'ERROR', 60: 'FATAL' };

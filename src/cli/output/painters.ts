@@ -3,7 +3,7 @@
  * written at once, so that it never appears half-drawn, and nothing is cleared before it is overwritten.
  */
 
-import type { Screen } from './screen.js';
+import type { Screen } from './screen.ts';
 
 const SINGLE_LINES = '\u001b[?7l'; // the terminal cuts lines that are too long instead of wrapping them
 const WRAPPED_LINES = '\u001b[?7h';

@@ -1,7 +1,7 @@
 /** The table of partitions, with the columns of `kafka-topics --describe`. */
 
-import type { PartitionInfo } from '../../index.js';
-import type { Column } from './tables.js';
+import type { PartitionInfo } from '../../index.ts';
+import type { Column } from './tables.ts';
 
 export const PARTITION_COLUMNS: readonly Column<PartitionInfo>[] = [
   { heading: 'TOPIC', text: ({ topic }) => topic },

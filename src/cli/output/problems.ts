@@ -1,5 +1,5 @@
 /** Why a cluster is unhealthy, as `conclave status` and the live screen list it. */
-import type { HealthProblem } from '../../index.js';
+import type { HealthProblem } from '../../index.ts';
 
 /** The links of a network partition are only counted, since the faults name it. */
 export function problemsOf(

@@ -1,7 +1,7 @@
 /** The progress of the command: a spinner on a terminal, and nothing elsewhere. */
 
-import { printable } from '../../base/text/printable.js';
-import { canRedraw, type Colours, type Screen } from './screen.js';
+import { printable } from '../../base/text/printable.ts';
+import { canRedraw, type Colours, type Screen } from './screen.ts';
 
 export interface Progress {
   /** The current step, for the message of a time-out. */

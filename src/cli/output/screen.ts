@@ -4,7 +4,7 @@
  */
 
 import picocolors from 'picocolors';
-import { isBackgroundJob } from '../../base/platform/process-stat.js';
+import { isBackgroundJob } from '../../base/platform/process-stat.ts';
 
 /** The part of `tty.WriteStream` that is used here. `isTTY` is absent or false for a file or a pipe. */
 export interface Screen {

@@ -3,12 +3,12 @@
  * lines at spaces, as with kubectl. Nothing here reads from a cluster.
  */
 
-import { printable } from '../../base/text/printable.js';
-import { counted } from '../../base/text/words.js';
-import type { Colours } from './screen.js';
-import { changedSettingsOf } from '../../metadata/settings/kafka-settings.js';
-import { textWidth } from './text-width.js';
-import type { Cluster, EffectiveSetting, NodeStatus, TopicInfo } from '../../index.js';
+import { printable } from '../../base/text/printable.ts';
+import { counted } from '../../base/text/words.ts';
+import type { Colours } from './screen.ts';
+import { changedSettingsOf } from '../../metadata/settings/kafka-settings.ts';
+import { textWidth } from './text-width.ts';
+import type { Cluster, EffectiveSetting, NodeStatus, TopicInfo } from '../../index.ts';
 
 export interface RecordCounts {
   brokers: number;

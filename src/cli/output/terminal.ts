@@ -1,5 +1,5 @@
 /** The command's output streams and its interrupt signal. Types only. */
-import type { Screen } from './screen.js';
+import type { Screen } from './screen.ts';
 
 export interface Terminal {
   stdout: Screen;

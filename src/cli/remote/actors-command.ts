@@ -1,9 +1,9 @@
 /** `conclave actors`: the threads of a running cluster. */
 import type { Command } from 'commander';
-import type { ActorRow } from '../../service/results/actors.js';
-import type { Column } from '../output/tables.js';
-import { rowsOf } from './verb-result.js';
-import { readingVerb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import type { ActorRow } from '../../service/results/actors.ts';
+import type { Column } from '../output/tables.ts';
+import { rowsOf } from './verb-result.ts';
+import { readingVerb, type AskRemote, type ParsedRemoteOptions } from './verbs.ts';
 
 const MEBIBYTE = 2 ** 20;
 

@@ -10,15 +10,15 @@ import type {
   BrokerLinkStatus,
   HeartbeatAnswer,
   NewBroker,
-} from '../../index.js';
-import { NO_RESOURCES } from '../../metadata/model.js';
-import { counted } from '../../base/text/words.js';
-import { usageError } from '../errors.js';
-import { parseDuration, parseId } from '../options.js';
-import { rateText, STATE_COLUMN, TRAFFIC_COLUMNS, type RunningState } from '../output/broker-table.js';
-import { factLines, formatBytes, formatDuration, formatTime, orDash, type Column } from '../output/tables.js';
-import { done, rowsOf, type VerbResult } from './verb-result.js';
-import type { Remote } from './remote.js';
+} from '../../index.ts';
+import { NO_RESOURCES } from '../../metadata/model.ts';
+import { counted } from '../../base/text/words.ts';
+import { usageError } from '../errors.ts';
+import { parseDuration, parseId } from '../options.ts';
+import { rateText, STATE_COLUMN, TRAFFIC_COLUMNS, type RunningState } from '../output/broker-table.ts';
+import { factLines, formatBytes, formatDuration, formatTime, orDash, type Column } from '../output/tables.ts';
+import { done, rowsOf, type VerbResult } from './verb-result.ts';
+import type { Remote } from './remote.ts';
 import {
   MEMBER_VERBS,
   noun,
@@ -28,7 +28,7 @@ import {
   verb,
   type AskRemote,
   type ParsedRemoteOptions,
-} from './verbs.js';
+} from './verbs.ts';
 
 const EXAMPLES = [
   'broker list -o wide',

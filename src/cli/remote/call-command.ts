@@ -1,7 +1,7 @@
 /** `conclave call`: runs a command or a query of the user's state machine, or lists them. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Command } from 'commander';
-import type { CallList } from '../../service/routes/machine-calls.js';
+import type { CallList } from '../../service/routes/machine-calls.ts';
 import {
   declaredFor,
   findBrokenJson,
@@ -13,14 +13,14 @@ import {
   readArgument,
   readArguments,
   type DeclaredArgument,
-} from '../../base/text/call-arguments.js';
-import { printableJson } from '../../base/text/printable.js';
-import { asSentence } from '../../base/text/words.js';
-import { CommandError, remark, usageError } from '../errors.js';
-import { listing, type Column } from '../output/tables.js';
-import { segment, ServiceError, type Remote } from './remote.js';
-import type { VerbResult } from './verb-result.js';
-import { verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+} from '../../base/text/call-arguments.ts';
+import { printableJson } from '../../base/text/printable.ts';
+import { asSentence } from '../../base/text/words.ts';
+import { CommandError, remark, usageError } from '../errors.ts';
+import { listing, type Column } from '../output/tables.ts';
+import { segment, ServiceError, type Remote } from './remote.ts';
+import type { VerbResult } from './verb-result.ts';
+import { verb, type AskRemote, type ParsedRemoteOptions } from './verbs.ts';
 
 const HELP = `
 Examples:

@@ -1,19 +1,19 @@
 /** `conclave chaos` and `conclave disturb-calls`: faults that test the error handling of a cluster's callers. */
 import { Option, type Command } from 'commander';
-import { printableJson } from '../../base/text/printable.js';
-import { packageVersion } from '../../base/versions/package-version.js';
-import { describeCallFault } from '../../cluster/faults/call-fault-text.js';
-import type { FaultInForce } from '../../cluster/kafka/faults/faults-in-force.js';
-import type { CallFault, ChaosStep } from '../../index.js';
-import type { ChaosState } from '../../service/routes/call-fault-routes.js';
-import { CommandError, ExitCode, usageError } from '../errors.js';
-import { parseDuration } from '../options.js';
-import { eventLine } from '../output/event-lines.js';
-import { parseCount } from './disturb-commands.js';
-import { parseRate } from './link-commands.js';
-import { connect, ServiceError, type Remote } from './remote.js';
-import { done, type VerbResult } from './verb-result.js';
-import { givenToken, parseWholeNumber, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import { printableJson } from '../../base/text/printable.ts';
+import { packageVersion } from '../../base/versions/package-version.ts';
+import { describeCallFault } from '../../cluster/faults/call-fault-text.ts';
+import type { FaultInForce } from '../../cluster/kafka/faults/faults-in-force.ts';
+import type { CallFault, ChaosStep } from '../../index.ts';
+import type { ChaosState } from '../../service/routes/call-fault-routes.ts';
+import { CommandError, ExitCode, usageError } from '../errors.ts';
+import { parseDuration } from '../options.ts';
+import { eventLine } from '../output/event-lines.ts';
+import { parseCount } from './disturb-commands.ts';
+import { parseRate } from './link-commands.ts';
+import { connect, ServiceError, type Remote } from './remote.ts';
+import { done, type VerbResult } from './verb-result.ts';
+import { givenToken, parseWholeNumber, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.ts';
 
 const POLL_INTERVAL_MS = 200;
 

@@ -1,14 +1,14 @@
 /** `conclave topic consume`: prints the messages of a topic, partition by partition and page by page. */
-import type { PartitionOffsets } from '../../index.js';
-import { describeHeldBack } from '../../base/text/held-back.js';
-import { printableJson } from '../../base/text/printable.js';
-import type { ServedMessage } from '../../service/results/served-messages.js';
-import { CommandError, ExitCode, remark } from '../errors.js';
-import { formatMessage, type OutputFormat } from './message-formats.js';
-import type { Position } from './positions.js';
-import { segment, ServiceError, type Remote } from './remote.js';
-import type { Terminal } from '../output/terminal.js';
-import { asSentence } from '../../base/text/words.js';
+import type { PartitionOffsets } from '../../index.ts';
+import { describeHeldBack } from '../../base/text/held-back.ts';
+import { printableJson } from '../../base/text/printable.ts';
+import type { ServedMessage } from '../../service/results/served-messages.ts';
+import { CommandError, ExitCode, remark } from '../errors.ts';
+import { formatMessage, type OutputFormat } from './message-formats.ts';
+import type { Position } from './positions.ts';
+import { segment, ServiceError, type Remote } from './remote.ts';
+import type { Terminal } from '../output/terminal.ts';
+import { asSentence } from '../../base/text/words.ts';
 
 export interface Consumption {
   readonly topic: string;

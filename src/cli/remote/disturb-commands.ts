@@ -1,12 +1,12 @@
 /** The verbs of `conclave request` and `conclave schema` that begin, await, list and end faults. */
 
 import { Argument, Option, type Command } from 'commander';
-import type { RegistryFault, RequestFault } from '../../index.js';
-import { done, rowsOf } from './verb-result.js';
-import { usageError } from '../errors.js';
-import { parseDuration, parseId } from '../options.js';
-import { formatDuration, type Column } from '../output/tables.js';
-import { readingVerb, parseWholeNumber, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import type { RegistryFault, RequestFault } from '../../index.ts';
+import { done, rowsOf } from './verb-result.ts';
+import { usageError } from '../errors.ts';
+import { parseDuration, parseId } from '../options.ts';
+import { formatDuration, type Column } from '../output/tables.ts';
+import { readingVerb, parseWholeNumber, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.ts';
 
 /** The limit if `--timeout` is not given. */
 const WAIT_MS = 60_000;

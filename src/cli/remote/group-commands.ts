@@ -7,15 +7,15 @@ import type {
   GroupMemberDescription,
   GroupPartition,
   Rebalance,
-} from '../../index.js';
-import { isBytes, textToBytes } from '../../metadata/groups/bytes-as-text.js';
-import { counted } from '../../base/text/words.js';
-import { done, rowsOf, sections, type VerbResult } from './verb-result.js';
-import { groupHelperVerbs } from './group-helper-commands.js';
-import { GROUP_COLUMNS, lagText, type ListedGroup } from '../output/group-table.js';
-import { segment } from './remote.js';
-import { factLines, formatDuration, formatTime, listing, orDash, type Column } from '../output/tables.js';
-import { readingVerb, noun, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+} from '../../index.ts';
+import { isBytes, textToBytes } from '../../metadata/groups/bytes-as-text.ts';
+import { counted } from '../../base/text/words.ts';
+import { done, rowsOf, sections, type VerbResult } from './verb-result.ts';
+import { groupHelperVerbs } from './group-helper-commands.ts';
+import { GROUP_COLUMNS, lagText, type ListedGroup } from '../output/group-table.ts';
+import { segment } from './remote.ts';
+import { factLines, formatDuration, formatTime, listing, orDash, type Column } from '../output/tables.ts';
+import { readingVerb, noun, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.ts';
 
 const EXAMPLES = [
   'group list',

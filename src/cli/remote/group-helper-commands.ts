@@ -1,14 +1,14 @@
 /** The verbs of `conclave group` that wait for a group, disturb its members, or move its offsets. */
 
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import type { MovedOffset, OffsetReset } from '../../index.js';
-import { done, rowsOf } from './verb-result.js';
-import { usageError } from '../errors.js';
-import { countUpTo } from '../options.js';
-import { parsePosition } from './positions.js';
-import { segment } from './remote.js';
-import type { Column } from '../output/tables.js';
-import { parseWholeNumber, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import type { MovedOffset, OffsetReset } from '../../index.ts';
+import { done, rowsOf } from './verb-result.ts';
+import { usageError } from '../errors.ts';
+import { countUpTo } from '../options.ts';
+import { parsePosition } from './positions.ts';
+import { segment } from './remote.ts';
+import type { Column } from '../output/tables.ts';
+import { parseWholeNumber, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.ts';
 
 /** The limit if `--timeout` is not given. The service's default is meant for a group that has already joined. */
 const WAIT_MS = 60_000;

@@ -1,14 +1,14 @@
 /** The commands for tests that concern the whole cluster: `age`, `clients`, `findings`, `request` and `transaction`. */
 import type { Command } from 'commander';
-import type { ClientError, ClientInfo, ClientRequest, Finding } from '../../index.js';
-import { remark } from '../errors.js';
-import { formatTime, listing, orDash, type Column } from '../output/tables.js';
-import { done, rowsOf, sections, type VerbResult } from './verb-result.js';
-import { disturbanceVerbs } from './disturb-commands.js';
-import { isolationCommands } from './isolation-commands.js';
-import { segment } from './remote.js';
-import { noun, readingVerb, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
-import { parseAge } from '../options.js';
+import type { ClientError, ClientInfo, ClientRequest, Finding } from '../../index.ts';
+import { remark } from '../errors.ts';
+import { formatTime, listing, orDash, type Column } from '../output/tables.ts';
+import { done, rowsOf, sections, type VerbResult } from './verb-result.ts';
+import { disturbanceVerbs } from './disturb-commands.ts';
+import { isolationCommands } from './isolation-commands.ts';
+import { segment } from './remote.ts';
+import { noun, readingVerb, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.ts';
+import { parseAge } from '../options.ts';
 
 const EXAMPLES = [
   'request record                           begin a new record',

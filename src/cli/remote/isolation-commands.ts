@@ -1,10 +1,10 @@
 /** The commands that keep tests apart: `clear`, `reset`, `baseline` and `wait-for-idle`. */
 import { Option, type Command } from 'commander';
-import { remark } from '../errors.js';
-import { parseTimeout } from '../options.js';
-import { done } from './verb-result.js';
-import { commitsOption, keptTopicOption, quietOption, testOptionsIn, type ParsedTestOptions } from './test-options.js';
-import { verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import { remark } from '../errors.ts';
+import { parseTimeout } from '../options.ts';
+import { done } from './verb-result.ts';
+import { commitsOption, keptTopicOption, quietOption, testOptionsIn, type ParsedTestOptions } from './test-options.ts';
+import { verb, type AskRemote, type ParsedRemoteOptions } from './verbs.ts';
 
 const WAIT_MS = 60_000;
 

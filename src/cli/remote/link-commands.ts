@@ -1,12 +1,12 @@
 /** `conclave link`: shows the links between the nodes of a running cluster, and sets faults on them. */
 
 import { Argument, InvalidArgumentError, Option, type Command } from 'commander';
-import type { LinkFaults, LinkStatus } from '../../index.js';
-import { done, rowsOf } from './verb-result.js';
-import { remark, usageError } from '../errors.js';
-import { parseDuration, parseId, parseIds } from '../options.js';
-import { formatDuration, orDash, type Column } from '../output/tables.js';
-import { readingVerb, noun, repeatable, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import type { LinkFaults, LinkStatus } from '../../index.ts';
+import { done, rowsOf } from './verb-result.ts';
+import { remark, usageError } from '../errors.ts';
+import { parseDuration, parseId, parseIds } from '../options.ts';
+import { formatDuration, orDash, type Column } from '../output/tables.ts';
+import { readingVerb, noun, repeatable, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.ts';
 
 const EXAMPLES = [
   'link cut 1 2                             both directions',

@@ -4,8 +4,8 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { InvalidArgumentError } from 'commander';
-import { isBinary, printable } from '../../base/text/printable.js';
-import type { ServedMessage } from '../../service/results/served-messages.js';
+import { isBinary, printable } from '../../base/text/printable.ts';
+import type { ServedMessage } from '../../service/results/served-messages.ts';
 
 const ESCAPED: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '0': '\0', '\\': '\\' };
 

@@ -1,8 +1,8 @@
 /** Turns the lines that `topic produce` reads into messages. JSON is read as text, and plain lines keep their bytes. */
 import { isUtf8 } from 'node:buffer';
-import { parseMessages } from '../../base/text/exact-json.js';
-import { usageError } from '../errors.js';
-import type { Delimiters } from './message-formats.js';
+import { parseMessages } from '../../base/text/exact-json.ts';
+import { usageError } from '../errors.ts';
+import type { Delimiters } from './message-formats.ts';
 
 export interface LineForm extends Delimiters {
   /** Each line is a message in the form of the HTTP service. */

@@ -1,12 +1,12 @@
 /** `conclave node`: shows and controls the Raft nodes of a running cluster. */
 
 import { Argument, type Command } from 'commander';
-import type { ClusterStatus, NodeStatus } from '../../index.js';
-import { done, rowsOf, type VerbResult } from './verb-result.js';
-import { CommandError, ExitCode } from '../errors.js';
-import { parseId } from '../options.js';
-import type { Remote } from './remote.js';
-import { ROLE_COLUMN, withRegion, type Column } from '../output/tables.js';
+import type { ClusterStatus, NodeStatus } from '../../index.ts';
+import { done, rowsOf, type VerbResult } from './verb-result.ts';
+import { CommandError, ExitCode } from '../errors.ts';
+import { parseId } from '../options.ts';
+import type { Remote } from './remote.ts';
+import { ROLE_COLUMN, withRegion, type Column } from '../output/tables.ts';
 import {
   readingVerb,
   MEMBER_VERBS,
@@ -15,7 +15,7 @@ import {
   type AskRemote,
   type ParsedRemoteOptions,
   type PlainVerb,
-} from './verbs.js';
+} from './verbs.ts';
 
 const EXAMPLES = [
   'node list',

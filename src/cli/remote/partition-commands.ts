@@ -2,25 +2,25 @@
 
 import { readFileSync } from 'node:fs';
 import { Argument, type Command } from 'commander';
-import { isReassigning } from '../../metadata/partitions/reassignment.js';
-import { ClusterError } from '../../base/errors/errors.js';
-import { readReassignment } from '../../metadata/formats/reassignment.js';
-import { MAX_CHANGES_PER_OPERATION } from '../../metadata/limits.js';
-import { partitionId } from '../../metadata/model.js';
-import type { PartitionChange, PartitionInfo } from '../../index.js';
-import { standsForStdin } from '../../base/platform/stdin.js';
-import { causeOf } from '../../base/errors/system-errors.js';
-import { decodeText } from '../../base/input/text-input.js';
-import { counted } from '../../base/text/words.js';
-import { done, rowsOf, type VerbResult } from './verb-result.js';
-import { usageError } from '../errors.js';
-import { parseId } from '../options.js';
-import type { RunningState } from '../output/broker-table.js';
-import { isUnderReplicated, PARTITION_COLUMNS } from '../output/partition-table.js';
-import { listing } from '../output/tables.js';
-import { segment, type Remote } from './remote.js';
-import { readingVerb, noun, parseBrokerIds, parsePartition, parseWholeNumber, repeatable, verb } from './verbs.js';
-import type { AskRemote, ParsedRemoteOptions } from './verbs.js';
+import { isReassigning } from '../../metadata/partitions/reassignment.ts';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { readReassignment } from '../../metadata/formats/reassignment.ts';
+import { MAX_CHANGES_PER_OPERATION } from '../../metadata/limits.ts';
+import { partitionId } from '../../metadata/model.ts';
+import type { PartitionChange, PartitionInfo } from '../../index.ts';
+import { standsForStdin } from '../../base/platform/stdin.ts';
+import { causeOf } from '../../base/errors/system-errors.ts';
+import { decodeText } from '../../base/input/text-input.ts';
+import { counted } from '../../base/text/words.ts';
+import { done, rowsOf, type VerbResult } from './verb-result.ts';
+import { usageError } from '../errors.ts';
+import { parseId } from '../options.ts';
+import type { RunningState } from '../output/broker-table.ts';
+import { isUnderReplicated, PARTITION_COLUMNS } from '../output/partition-table.ts';
+import { listing } from '../output/tables.ts';
+import { segment, type Remote } from './remote.ts';
+import { readingVerb, noun, parseBrokerIds, parsePartition, parseWholeNumber, repeatable, verb } from './verbs.ts';
+import type { AskRemote, ParsedRemoteOptions } from './verbs.ts';
 
 const EXAMPLES = [
   'partition list orders',

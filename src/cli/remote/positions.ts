@@ -1,6 +1,6 @@
 /** A position in the partitions of a topic, in the words of kcat, rpk and Kafka's tools. */
 import { InvalidArgumentError } from 'commander';
-import { parseDuration } from '../options.js';
+import { parseDuration } from '../options.ts';
 
 export type Position =
   | { readonly from: 'start' | 'end'; readonly distance: number }

@@ -1,11 +1,11 @@
 /** `conclave topic produce`: writes the lines of stdin to a topic, as soon as they arrive. */
 import { addAbortSignal } from 'node:stream';
-import { asSentence, counted } from '../../base/text/words.js';
-import { done, type VerbResult } from './verb-result.js';
-import { CommandError, remark } from '../errors.js';
-import { messagesIn, type LineForm, type Posted } from './message-lines.js';
-import { segment, type Remote } from './remote.js';
-import type { Terminal } from '../output/terminal.js';
+import { asSentence, counted } from '../../base/text/words.ts';
+import { done, type VerbResult } from './verb-result.ts';
+import { CommandError, remark } from '../errors.ts';
+import { messagesIn, type LineForm, type Posted } from './message-lines.ts';
+import { segment, type Remote } from './remote.ts';
+import type { Terminal } from '../output/terminal.ts';
 
 export interface Production extends LineForm {
   readonly topic: string;

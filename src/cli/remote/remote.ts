@@ -7,15 +7,15 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { text as readText } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
-import { sendRequest } from '../../base/platform/http-client.js';
-import { causeOf, codeOf } from '../../base/errors/system-errors.js';
-import { CommandError, ExitCode, usageError } from '../errors.js';
-import { MAX_TIMEOUT_MS } from '../options.js';
-import { formatDuration } from '../output/tables.js';
-import { asSentence } from '../../base/text/words.js';
-import { inCommandTerms } from '../rewording.js';
-import { demandSameMajor, VERSION_HEADER } from '../same-major.js';
-import { parseJson } from '../../base/input/json.js';
+import { sendRequest } from '../../base/platform/http-client.ts';
+import { causeOf, codeOf } from '../../base/errors/system-errors.ts';
+import { CommandError, ExitCode, usageError } from '../errors.ts';
+import { MAX_TIMEOUT_MS } from '../options.ts';
+import { formatDuration } from '../output/tables.ts';
+import { asSentence } from '../../base/text/words.ts';
+import { inCommandTerms } from '../rewording.ts';
+import { demandSameMajor, VERSION_HEADER } from '../same-major.ts';
+import { parseJson } from '../../base/input/json.ts';
 
 export interface Remote {
   readonly url: string;

@@ -1,12 +1,12 @@
 /** `conclave snapshot save` without `--data`: downloads a snapshot of the running cluster. */
-import { ClusterError } from '../../base/errors/errors.js';
-import { CommandError, ExitCode } from '../errors.js';
-import { done } from './verb-result.js';
-import type { Work } from './verbs.js';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { CommandError, ExitCode } from '../errors.ts';
+import { done } from './verb-result.ts';
+import type { Work } from './verbs.ts';
 
 export function saveRunning(file: string): Work {
   return async (remote) => {
-    const { receiveSnapshot } = await import('../../offline/receive-snapshot.js');
+    const { receiveSnapshot } = await import('../../offline/receive-snapshot.ts');
     const report = await receiveSnapshot(file, remote.download('/snapshot')).catch((error: unknown) => {
       if (!(error instanceof ClusterError)) throw error;
       const isDamaged = error.code === 'CorruptLog';

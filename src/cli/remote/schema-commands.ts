@@ -2,24 +2,24 @@
 
 import { extname } from 'node:path';
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { indentJson } from '../../base/text/indented-json.js';
-import { escapeJson, printable } from '../../base/text/printable.js';
+import { indentJson } from '../../base/text/indented-json.ts';
+import { escapeJson, printable } from '../../base/text/printable.ts';
 import type {
   CheckedSchema,
   RegisteredSchema,
   ServedSubject,
   SubjectPage,
   SubjectRow,
-} from '../../service/routes/schema-routes.js';
-import { counted } from '../../base/text/words.js';
-import { ExitCode } from '../errors.js';
-import { withLineFeeds } from '../../base/input/text-input.js';
-import { registryDisturbanceVerbs } from './disturb-commands.js';
-import { readTextFile } from '../input/text-file.js';
-import { expandHome } from '../options.js';
-import { factLines, type Column } from '../output/tables.js';
-import { done, rowsOf, sections, type VerbResult } from './verb-result.js';
-import { segment, type Remote } from './remote.js';
+} from '../../service/routes/schema-routes.ts';
+import { counted } from '../../base/text/words.ts';
+import { ExitCode } from '../errors.ts';
+import { withLineFeeds } from '../../base/input/text-input.ts';
+import { registryDisturbanceVerbs } from './disturb-commands.ts';
+import { readTextFile } from '../input/text-file.ts';
+import { expandHome } from '../options.ts';
+import { factLines, type Column } from '../output/tables.ts';
+import { done, rowsOf, sections, type VerbResult } from './verb-result.ts';
+import { segment, type Remote } from './remote.ts';
 import {
   noun,
   parseWholeNumber,
@@ -28,7 +28,7 @@ import {
   verb,
   type AskRemote,
   type ParsedRemoteOptions,
-} from './verbs.js';
+} from './verbs.ts';
 
 const EXAMPLES = [
   'schema register orders-value order.avsc',

@@ -1,8 +1,8 @@
 /** The flags that `clear`, `wait-for-idle` and `launch` share. */
 import { Option } from 'commander';
-import type { TestOptions } from '../../index.js';
-import { parseDuration } from '../options.js';
-import { repeatable } from './verbs.js';
+import type { TestOptions } from '../../index.ts';
+import { parseDuration } from '../options.ts';
+import { repeatable } from './verbs.ts';
 
 export interface ParsedTestOptions {
   quietFor?: number;

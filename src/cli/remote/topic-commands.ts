@@ -1,16 +1,16 @@
 /** `conclave topic`: shows and changes the topics of a running cluster. */
 
 import { Option, type Command } from 'commander';
-import { ClusterError } from '../../base/errors/errors.js';
-import type { ConfigChange, NewTopic, PartitionInfo, Strategy, TopicInfo } from '../../index.js';
-import { topicConfigOf } from '../../metadata/settings/kafka-settings.js';
-import { asSentence, counted } from '../../base/text/words.js';
-import { done, rowsOf, sections, type VerbResult } from './verb-result.js';
-import { CommandError, usageError } from '../errors.js';
-import { messageVerbs } from './message-commands.js';
-import { countUpTo } from '../options.js';
-import { PARTITION_COLUMNS } from '../output/partition-table.js';
-import { segment, type Remote } from './remote.js';
+import { ClusterError } from '../../base/errors/errors.ts';
+import type { ConfigChange, NewTopic, PartitionInfo, Strategy, TopicInfo } from '../../index.ts';
+import { topicConfigOf } from '../../metadata/settings/kafka-settings.ts';
+import { asSentence, counted } from '../../base/text/words.ts';
+import { done, rowsOf, sections, type VerbResult } from './verb-result.ts';
+import { CommandError, usageError } from '../errors.ts';
+import { messageVerbs } from './message-commands.ts';
+import { countUpTo } from '../options.ts';
+import { PARTITION_COLUMNS } from '../output/partition-table.ts';
+import { segment, type Remote } from './remote.ts';
 import {
   factLines,
   formatTime,
@@ -19,8 +19,8 @@ import {
   settingsText,
   topicColumns,
   type ShownTopic,
-} from '../output/tables.js';
-import { readingVerb, noun, repeatable, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+} from '../output/tables.ts';
+import { readingVerb, noun, repeatable, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.ts';
 
 const MAX_PARTITIONS = 1_000_000;
 const MAX_REPLICATION = 1_000;

@@ -3,8 +3,8 @@
  * nothing to a cluster.
  */
 
-import { printable, printableJson } from '../../base/text/printable.js';
-import { listing, type Column, type Style } from '../output/tables.js';
+import { printable, printableJson } from '../../base/text/printable.ts';
+import { listing, type Column, type Style } from '../output/tables.ts';
 
 export type RemoteFormat = 'table' | 'wide' | 'json';
 

@@ -4,13 +4,13 @@
  */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
-import type { VerbResult, RemoteFormat } from './verb-result.js';
-import { isToken } from '../../service/access.js';
-import { usageError } from '../errors.js';
-import { secretIn } from '../../base/input/text-input.js';
-import { parseTimeout, withScheme } from '../options.js';
-import type { Remote } from './remote.js';
-import type { Terminal } from '../output/terminal.js';
+import type { VerbResult, RemoteFormat } from './verb-result.ts';
+import { isToken } from '../../service/access.ts';
+import { usageError } from '../errors.ts';
+import { secretIn } from '../../base/input/text-input.ts';
+import { parseTimeout, withScheme } from '../options.ts';
+import type { Remote } from './remote.ts';
+import type { Terminal } from '../output/terminal.ts';
 
 export interface RemoteRequest {
   command: 'remote';

@@ -3,15 +3,15 @@
  * everything else to stderr.
  */
 
-import { resultText } from './verb-result.js';
-import { CommandError, ExitCode } from '../errors.js';
-import { blockPainter } from '../output/painters.js';
-import { createProgress } from '../output/progress.js';
-import { connect, NotConclave, type Remote } from './remote.js';
-import { coloursFor } from '../output/screen.js';
-import type { Terminal } from '../output/terminal.js';
-import type { RemoteOptions, RemoteRequest } from './verbs.js';
-import { packageVersion } from '../../base/versions/package-version.js';
+import { resultText } from './verb-result.ts';
+import { CommandError, ExitCode } from '../errors.ts';
+import { blockPainter } from '../output/painters.ts';
+import { createProgress } from '../output/progress.ts';
+import { connect, NotConclave, type Remote } from './remote.ts';
+import { coloursFor } from '../output/screen.ts';
+import type { Terminal } from '../output/terminal.ts';
+import type { RemoteOptions, RemoteRequest } from './verbs.ts';
+import { packageVersion } from '../../base/versions/package-version.ts';
 
 const POLL_INTERVAL_MS = 1_000;
 /** The progress line appears only after this time. */

@@ -1,7 +1,7 @@
 /** The values of `--env`: `NAME`, which gets the addresses of all brokers, or `NAME=TEMPLATE`. */
 
 import { InvalidArgumentError } from 'commander';
-import type { Cluster } from '../../index.js';
+import type { Cluster } from '../../index.ts';
 
 type Addresses = Pick<Cluster, 'bootstrapServers' | 'schemaRegistryUrl'>;
 

@@ -5,11 +5,11 @@ import { once } from 'node:events';
 import { constants } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { spawn as spawnCommand } from 'cross-spawn';
-import { startGuard } from '../../base/platform/command-guard.js';
-import { SHELL_EXAMPLE } from '../../base/platform/shell.js';
-import { causeOf } from '../../base/errors/system-errors.js';
-import { CommandError, ExitCode } from '../errors.js';
-import { withKeptVariables } from '../launch/kept-variables.js';
+import { startGuard } from '../../base/platform/command-guard.ts';
+import { SHELL_EXAMPLE } from '../../base/platform/shell.ts';
+import { causeOf } from '../../base/errors/system-errors.ts';
+import { CommandError, ExitCode } from '../errors.ts';
+import { withKeptVariables } from '../launch/kept-variables.ts';
 
 interface ChildOptions {
   environment: NodeJS.ProcessEnv;

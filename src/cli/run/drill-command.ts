@@ -1,12 +1,12 @@
 /** `conclave drill`: its options and its help. Turns words into a request. */
 
 import { Option, type Command } from 'commander';
-import type { GivenOptions } from '../../drill/options.js';
-import { usageError } from '../errors.js';
-import { groupFlags } from '../help-groups.js';
-import { countUpTo, outputOption, parseDuration, type OutputFormat } from '../options.js';
-import { commandWithCluster, testCommandOf, type ParsedRunOptions, type TestCommand } from './run-command.js';
-import { repeatable } from '../remote/verbs.js';
+import type { GivenOptions } from '../../drill/options.ts';
+import { usageError } from '../errors.ts';
+import { groupFlags } from '../help-groups.ts';
+import { countUpTo, outputOption, parseDuration, type OutputFormat } from '../options.ts';
+import { commandWithCluster, testCommandOf, type ParsedRunOptions, type TestCommand } from './run-command.ts';
+import { repeatable } from '../remote/verbs.ts';
 
 export interface DrillRequest extends TestCommand {
   command: 'drill';

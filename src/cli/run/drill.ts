@@ -1,26 +1,26 @@
 /** `conclave drill`: shows the progress of a drill, and prints and keeps its report. */
 
-import { hasRunItsCourse, hasStruck } from '../../drill/verdicts/gate.js';
-import { junitXml } from '../../drill/output/junit.js';
-import { estimateLine, planText, reportText, resultLine } from '../../drill/output/report-text.js';
-import type { DrillProgress, DrillReport } from '../../drill/report.js';
-import { runDrill, type TestRunner } from '../../drill/run-drill.js';
-import { traceOfFailure } from '../../drill/trace/trace.js';
-import { ClusterError } from '../../base/errors/errors.js';
-import { printable, printableJson } from '../../base/text/printable.js';
-import { CommandError, describeError, ExitCode, exitCodeOf, remark } from '../errors.js';
-import { createProgress, type Progress } from '../output/progress.js';
-import { coloursFor } from '../output/screen.js';
-import type { Terminal } from '../output/terminal.js';
-import { hasFixedAddress } from '../up/service-listener.js';
-import { readClusterInput } from '../up/up-input.js';
-import type { DrillRequest } from './drill-command.js';
-import { runnerOf } from './test-runner.js';
-import { readKnownFailures } from './known-failures.js';
-import { ReportFolder } from './report-folder.js';
-import { RUN_DEFAULTS } from './run-command.js';
-import { createHider, secretsOf } from './secrets.js';
-import { traceFile } from './trace-file.js';
+import { hasRunItsCourse, hasStruck } from '../../drill/verdicts/gate.ts';
+import { junitXml } from '../../drill/output/junit.ts';
+import { estimateLine, planText, reportText, resultLine } from '../../drill/output/report-text.ts';
+import type { DrillProgress, DrillReport } from '../../drill/report.ts';
+import { runDrill, type TestRunner } from '../../drill/run-drill.ts';
+import { traceOfFailure } from '../../drill/trace/trace.ts';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { printable, printableJson } from '../../base/text/printable.ts';
+import { CommandError, describeError, ExitCode, exitCodeOf, remark } from '../errors.ts';
+import { createProgress, type Progress } from '../output/progress.ts';
+import { coloursFor } from '../output/screen.ts';
+import type { Terminal } from '../output/terminal.ts';
+import { hasFixedAddress } from '../up/service-listener.ts';
+import { readClusterInput } from '../up/up-input.ts';
+import type { DrillRequest } from './drill-command.ts';
+import { runnerOf } from './test-runner.ts';
+import { readKnownFailures } from './known-failures.ts';
+import { ReportFolder } from './report-folder.ts';
+import { RUN_DEFAULTS } from './run-command.ts';
+import { createHider, secretsOf } from './secrets.ts';
+import { traceFile } from './trace-file.ts';
 
 const CANNOT_DRILL = 3;
 const UNFINISHED = 'The drill was interrupted before all faults had run.';

@@ -1,10 +1,10 @@
 /** Tells whether a reset and a restart of the service would only bring back the state that the cluster has now. */
 
-import { listFaults } from '../../cluster/kafka/faults/faults-in-force.js';
-import { contentOf } from '../../cluster/kafka/isolation/baseline.js';
-import type { Freshness } from '../../drill/service/service.js';
-import type { Baseline, Cluster } from '../../index.js';
-import { baselinesOf, SCHEMAS_TOPIC } from '../../service/isolation/baselines.js';
+import { listFaults } from '../../cluster/kafka/faults/faults-in-force.ts';
+import { contentOf } from '../../cluster/kafka/isolation/baseline.ts';
+import type { Freshness } from '../../drill/service/service.ts';
+import type { Baseline, Cluster } from '../../index.ts';
+import { baselinesOf, SCHEMAS_TOPIC } from '../../service/isolation/baselines.ts';
 
 /** A cluster's state, serialized so that equal states give equal strings. */
 interface State {

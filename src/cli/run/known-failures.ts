@@ -1,13 +1,13 @@
 /** The file of a drill's known failures: an id on each line, and remarks after `#`. */
 import { existsSync, writeFileSync } from 'node:fs';
-import { fails } from '../../drill/verdicts/gate.js';
-import { checkKnown } from '../../drill/verdicts/known.js';
-import type { DrillReport } from '../../drill/report.js';
-import { messageOf } from '../../base/errors/errors.js';
-import { counted } from '../../base/text/words.js';
-import { usageError } from '../errors.js';
-import { readTextFile } from '../input/text-file.js';
-import type { DrillRequest } from './drill-command.js';
+import { fails } from '../../drill/verdicts/gate.ts';
+import { checkKnown } from '../../drill/verdicts/known.ts';
+import type { DrillReport } from '../../drill/report.ts';
+import { messageOf } from '../../base/errors/errors.ts';
+import { counted } from '../../base/text/words.ts';
+import { usageError } from '../errors.ts';
+import { readTextFile } from '../input/text-file.ts';
+import type { DrillRequest } from './drill-command.ts';
 
 const HEADING = '# Failures that conclave drill --known lets pass. Mend them, and then remove their lines.';
 

@@ -3,10 +3,10 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { InvalidArgumentError } from 'commander';
-import type { ReadyCheck } from '../../drill/service/service.js';
-import { sendRequest } from '../../base/platform/http-client.js';
-import { causeOf } from '../../base/errors/system-errors.js';
-import { NUMBER_AS_HOST } from '../options.js';
+import type { ReadyCheck } from '../../drill/service/service.ts';
+import { sendRequest } from '../../base/platform/http-client.ts';
+import { causeOf } from '../../base/errors/system-errors.ts';
+import { NUMBER_AS_HOST } from '../options.ts';
 
 export const JOB_PLACEHOLDER = '{job}';
 /** The timeout of one attempt. A starting server may accept a connection and never respond. */

@@ -12,8 +12,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { causeOf } from '../../base/errors/system-errors.js';
-import { usageError } from '../errors.js';
+import { causeOf } from '../../base/errors/system-errors.ts';
+import { usageError } from '../errors.ts';
 
 /** The files that a drill writes. Only these are deleted when the folder is reused. */
 const OWN_FILE = /^(?:report\.json|junit\.xml|trace\.html|(?:run|trace)-\d+-.*\.(?:log|html))$/;

@@ -1,16 +1,16 @@
 /** `conclave run`: its options and its help. Turns words into a request. */
 
 import { Command, Option } from 'commander';
-import { parseVariables } from './address-templates.js';
-import { usageError } from '../errors.js';
-import { JOB_PLACEHOLDER, parseReady } from './ready-check.js';
+import { parseVariables } from './address-templates.ts';
+import { usageError } from '../errors.ts';
+import { JOB_PLACEHOLDER, parseReady } from './ready-check.ts';
 import {
   addClusterOptions,
   clusterRequest,
   type ClusterDefaults,
   type ClusterRequest,
   type ParsedClusterOptions,
-} from '../up/up-command.js';
+} from '../up/up-command.ts';
 
 export interface RunRequest extends TestCommand {
   command: 'run';

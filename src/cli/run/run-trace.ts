@@ -1,20 +1,20 @@
 /** Records requests for a trace: those at all clusters of `conclave run --report`, or those of a launcher's test. */
-import type { Service } from '../../drill/service/service.js';
-import type { TestMarks } from '../../drill/runs/test-marks.js';
-import { traceOfCommand } from '../../drill/trace/trace.js';
-import type { Cluster, RequestRecord } from '../../index.js';
-import { Date, setTimeout } from '../../base/time/real-time.js';
-import type { TestTrace } from '../../service/served.js';
-import { causeOf } from '../../base/errors/system-errors.js';
-import { remark } from '../errors.js';
-import type { Terminal } from '../output/terminal.js';
-import type { ClusterRequest } from '../up/up-command.js';
-import { readClusterInput } from '../up/up-input.js';
-import type { ChildEnd } from './child.js';
-import { ReportFolder } from './report-folder.js';
-import { RUN_DEFAULTS, type RunRequest } from './run-command.js';
-import { createHider, hiddenIn, secretsOf } from './secrets.js';
-import { traceFile } from './trace-file.js';
+import type { Service } from '../../drill/service/service.ts';
+import type { TestMarks } from '../../drill/runs/test-marks.ts';
+import { traceOfCommand } from '../../drill/trace/trace.ts';
+import type { Cluster, RequestRecord } from '../../index.ts';
+import { Date, setTimeout } from '../../base/time/real-time.ts';
+import type { TestTrace } from '../../service/served.ts';
+import { causeOf } from '../../base/errors/system-errors.ts';
+import { remark } from '../errors.ts';
+import type { Terminal } from '../output/terminal.ts';
+import type { ClusterRequest } from '../up/up-command.ts';
+import { readClusterInput } from '../up/up-input.ts';
+import type { ChildEnd } from './child.ts';
+import { ReportFolder } from './report-folder.ts';
+import { RUN_DEFAULTS, type RunRequest } from './run-command.ts';
+import { createHider, hiddenIn, secretsOf } from './secrets.ts';
+import { traceFile } from './trace-file.ts';
 
 const COLLECT_EVERY_MS = 500;
 

@@ -2,19 +2,19 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { isatty } from 'node:tty';
-import type { Service } from '../../drill/service/service.js';
-import { ClusterError } from '../../base/errors/errors.js';
-import type { Cluster, Finding } from '../../index.js';
-import { counted } from '../../base/text/words.js';
-import { GRACE_MS, startChild, type Child, type ChildEnd } from './child.js';
-import { CommandError, ExitCode, remark } from '../errors.js';
-import { endBy, type Interrupts } from '../interrupts.js';
-import { ADDRESS_ADVICE, type RunRequest } from './run-command.js';
-import { beginTrace } from './run-trace.js';
-import { serviceOf } from './service-command.js';
-import { relaySignals } from './signal-relay.js';
-import type { Terminal } from '../output/terminal.js';
-import { startGiven, type GivenCluster } from '../launch/cluster-pool.js';
+import type { Service } from '../../drill/service/service.ts';
+import { ClusterError } from '../../base/errors/errors.ts';
+import type { Cluster, Finding } from '../../index.ts';
+import { counted } from '../../base/text/words.ts';
+import { GRACE_MS, startChild, type Child, type ChildEnd } from './child.ts';
+import { CommandError, ExitCode, remark } from '../errors.ts';
+import { endBy, type Interrupts } from '../interrupts.ts';
+import { ADDRESS_ADVICE, type RunRequest } from './run-command.ts';
+import { beginTrace } from './run-trace.ts';
+import { serviceOf } from './service-command.ts';
+import { relaySignals } from './signal-relay.ts';
+import type { Terminal } from '../output/terminal.ts';
+import { startGiven, type GivenCluster } from '../launch/cluster-pool.ts';
 
 const CHECK_INTERVAL_MS = 1_000;
 /**

@@ -1,6 +1,6 @@
 /** Keeps passwords out of reports and replay commands, which end up in the logs and artifacts of CI. */
-import type { UpConfig } from '../up/up-config.js';
-import type { Security } from '../up/broker-security.js';
+import type { UpConfig } from '../up/up-config.ts';
+import type { Security } from '../up/broker-security.ts';
 
 const HIDDEN = '[hidden]';
 

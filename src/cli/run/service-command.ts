@@ -1,14 +1,14 @@
 /** Runs the command of `--service` in a shell, with the variables of the test and the addresses of its own listener. */
 
-import { SERVICE_LISTENER, Service, type Owns, type ServiceProcess } from '../../drill/service/service.js';
-import { excerptOf } from '../../drill/output/excerpt.js';
-import { messageOf } from '../../base/errors/errors.js';
-import type { GivenCluster } from '../launch/cluster-pool.js';
-import { fillVariables } from './address-templates.js';
-import { followOutput, startChild, type TextSink } from './child.js';
-import { FreshStart } from './fresh-start.js';
-import { readyCheckOf } from './ready-check.js';
-import { ADDRESS_ADVICE, type TestCommand } from './run-command.js';
+import { SERVICE_LISTENER, Service, type Owns, type ServiceProcess } from '../../drill/service/service.ts';
+import { excerptOf } from '../../drill/output/excerpt.ts';
+import { messageOf } from '../../base/errors/errors.ts';
+import type { GivenCluster } from '../launch/cluster-pool.ts';
+import { fillVariables } from './address-templates.ts';
+import { followOutput, startChild, type TextSink } from './child.ts';
+import { FreshStart } from './fresh-start.ts';
+import { readyCheckOf } from './ready-check.ts';
+import { ADDRESS_ADVICE, type TestCommand } from './run-command.ts';
 
 /** A longer line is passed on in parts. */
 const MAX_LINE_LENGTH = 1024 * 1024;

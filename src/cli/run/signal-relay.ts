@@ -5,9 +5,9 @@
 
 import { spawn } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
-import { hasSignals } from '../../base/platform/system.js';
-import type { Child, ChildEnd } from './child.js';
-import { SAME_PRESS_MS } from '../interrupts.js';
+import { hasSignals } from '../../base/platform/system.ts';
+import type { Child, ChildEnd } from './child.ts';
+import { SAME_PRESS_MS } from '../interrupts.ts';
 
 const RELAYED = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const;
 /** Time allowed for noticing that the `GroupWitness` process has ended. */

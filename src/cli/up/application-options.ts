@@ -1,11 +1,11 @@
 /** The options of `up` for the applications that call it. */
 import { Option, type Command } from 'commander';
-import { clientLimits } from '../../consensus/client/limits.js';
-import { parseAllowedHost } from '../../service/access.js';
-import type { ApplicationOptions } from '../../service/parts.js';
-import { usageError } from '../errors.js';
-import { countUpTo } from '../options.js';
-import { parseTokenOf } from '../remote/verbs.js';
+import { clientLimits } from '../../consensus/client/limits.ts';
+import { parseAllowedHost } from '../../service/access.ts';
+import type { ApplicationOptions } from '../../service/parts.ts';
+import { usageError } from '../errors.ts';
+import { countUpTo } from '../options.ts';
+import { parseTokenOf } from '../remote/verbs.ts';
 
 export interface ParsedApplicationOptions {
   token?: string;

@@ -2,9 +2,9 @@
  * The options of `up` that give the brokers Kafka's own settings, and the short ones for ports, topics and the release.
  */
 import { InvalidArgumentError, type Command } from 'commander';
-import { findRelease, RELEASE_FORM } from '../../kafka/protocol/releases.js';
-import { expandHome } from '../options.js';
-import { repeatable } from '../remote/verbs.js';
+import { findRelease, RELEASE_FORM } from '../../kafka/protocol/releases.ts';
+import { expandHome } from '../options.ts';
+import { repeatable } from '../remote/verbs.ts';
 
 /** A topic given as `NAME[:PARTITIONS[:REPLICAS[:CLEANUP_POLICY]]]`. Undefined fields take the brokers' defaults. */
 export interface NamedTopic {

@@ -3,11 +3,11 @@
  * see the command line.
  */
 import type { Command } from 'commander';
-import type { ClusterOptions } from '../../index.js';
-import { strictPem } from '../../kafka/client/pem-text.js';
-import { usageError } from '../errors.js';
-import { readTextFile } from '../input/text-file.js';
-import { readUsers } from '../input/users-file.js';
+import type { ClusterOptions } from '../../index.ts';
+import { strictPem } from '../../kafka/client/pem-text.ts';
+import { usageError } from '../errors.ts';
+import { readTextFile } from '../input/text-file.ts';
+import { readUsers } from '../input/users-file.ts';
 
 /** The options as Commander returns them. */
 export interface ParsedSecurityOptions {

@@ -5,11 +5,11 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Progress } from '../output/progress.js';
-import { formatDuration } from '../output/tables.js';
-import type { RecordCounts } from '../output/tables.js';
-import type { ClusterMetadata, MetadataStore, NodeHandle, Wait } from '../../index.js';
-import { addressOf } from './provision.js';
+import type { Progress } from '../output/progress.ts';
+import { formatDuration } from '../output/tables.ts';
+import type { RecordCounts } from '../output/tables.ts';
+import type { ClusterMetadata, MetadataStore, NodeHandle, Wait } from '../../index.ts';
+import { addressOf } from './provision.ts';
 
 /** The counts are taken after the check. */
 export interface CheckReport extends RecordCounts {

@@ -1,9 +1,9 @@
 /** `conclave up --detach` and `conclave down`: their options and their help. Turns words into requests. */
 
 import { Command, Option } from 'commander';
-import { timeoutOption } from '../options.js';
-import { upCommand, type AnyUpRequest } from './up-command.js';
-import { givenToken, tokenOption, urlOption } from '../remote/verbs.js';
+import { timeoutOption } from '../options.ts';
+import { upCommand, type AnyUpRequest } from './up-command.ts';
+import { givenToken, tokenOption, urlOption } from '../remote/verbs.ts';
 
 export interface DetachRequest {
   command: 'up detach';

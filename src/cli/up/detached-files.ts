@@ -8,9 +8,9 @@ import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { removeFile } from '../../base/platform/files.js';
-import { removeSocket, socketAt, userFolder } from '../../base/platform/user-folder.js';
-import { CommandError, ExitCode } from '../errors.js';
+import { removeFile } from '../../base/platform/files.ts';
+import { removeSocket, socketAt, userFolder } from '../../base/platform/user-folder.ts';
+import { CommandError, ExitCode } from '../errors.ts';
 
 export interface DetachedFiles {
   readonly description: string;

@@ -2,15 +2,15 @@
 
 import { readFile } from 'node:fs/promises';
 import { isAbsolute, relative, sep } from 'node:path';
-import { killCommand } from '../../base/platform/own-signals.js';
-import { printable } from '../../base/text/printable.js';
-import type { DownRequest } from './detach-command.js';
-import { listDetached, onlyRunning, reach, removeFiles, type Detached } from './detached-files.js';
-import { CommandError, ExitCode, remark, usageError } from '../errors.js';
-import { connect } from '../remote/remote.js';
-import { formatDuration } from '../output/tables.js';
-import type { Terminal } from '../output/terminal.js';
-import { packageVersion } from '../../base/versions/package-version.js';
+import { killCommand } from '../../base/platform/own-signals.ts';
+import { printable } from '../../base/text/printable.ts';
+import type { DownRequest } from './detach-command.ts';
+import { listDetached, onlyRunning, reach, removeFiles, type Detached } from './detached-files.ts';
+import { CommandError, ExitCode, remark, usageError } from '../errors.ts';
+import { connect } from '../remote/remote.ts';
+import { formatDuration } from '../output/tables.ts';
+import type { Terminal } from '../output/terminal.ts';
+import { packageVersion } from '../../base/versions/package-version.ts';
 
 const PROBE_MS = 3_000;
 

@@ -1,19 +1,19 @@
 /** Gives a started cluster the brokers, the topics and the schema registry that the command asks for. */
-import type { Cluster, MetadataStore } from '../../index.js';
-import { deadlineIn, endsBy } from '../../consensus/client/waiting.js';
-import { counted } from '../../base/text/words.js';
-import { countsOf, elapsedMs } from './check.js';
-import { remark, usageError } from '../errors.js';
-import type { Heartbeats } from './heartbeats.js';
-import { MAX_TIMEOUT_MS } from '../options.js';
-import { checkFilling, differencesFrom, fill, isOwn, missingFrom } from './provision.js';
-import { brokersToRun, isPortInUse, runBrokers, type OwnBroker, type Ports } from './run-brokers.js';
-import { reviewInternalTopics } from '../input/topic-review.js';
-import type { NodesRun } from './start-nodes.js';
-import { countsText, type RecordCounts } from '../output/tables.js';
-import type { ClusterDefaults, ClusterRequest } from './up-command.js';
-import type { UpConfig } from './up-config.js';
-import type { UpFilling } from './up-filling.js';
+import type { Cluster, MetadataStore } from '../../index.ts';
+import { deadlineIn, endsBy } from '../../consensus/client/waiting.ts';
+import { counted } from '../../base/text/words.ts';
+import { countsOf, elapsedMs } from './check.ts';
+import { remark, usageError } from '../errors.ts';
+import type { Heartbeats } from './heartbeats.ts';
+import { MAX_TIMEOUT_MS } from '../options.ts';
+import { checkFilling, differencesFrom, fill, isOwn, missingFrom } from './provision.ts';
+import { brokersToRun, isPortInUse, runBrokers, type OwnBroker, type Ports } from './run-brokers.ts';
+import { reviewInternalTopics } from '../input/topic-review.ts';
+import type { NodesRun } from './start-nodes.ts';
+import { countsText, type RecordCounts } from '../output/tables.ts';
+import type { ClusterDefaults, ClusterRequest } from './up-command.ts';
+import type { UpConfig } from './up-config.ts';
+import type { UpFilling } from './up-filling.ts';
 
 const REGISTRY_PORT = 8081;
 

@@ -1,7 +1,7 @@
 /** Sends heartbeats for the brokers that `up` registers without running them, as often as Kafka's brokers do. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { ClusterError } from '../../index.js';
-import type { BrokerInfo, MetadataStore } from '../../index.js';
+import { ClusterError } from '../../index.ts';
+import type { BrokerInfo, MetadataStore } from '../../index.ts';
 
 /** Kafka's `broker.heartbeat.interval.ms`. */
 const INTERVAL_MS = 2_000;

@@ -3,11 +3,11 @@
  * topics. `conclave watch` shows all events.
  */
 
-import { ClusterError } from '../../index.js';
-import type { Cluster, MetadataStore, WatchedChange } from '../../index.js';
-import { isHandshake } from '../../base/text/handshakes.js';
-import { clusterText, eventLine, metadataTexts } from '../output/event-lines.js';
-import type { Screen } from '../output/screen.js';
+import { ClusterError } from '../../index.ts';
+import type { Cluster, MetadataStore, WatchedChange } from '../../index.ts';
+import { isHandshake } from '../../base/text/handshakes.ts';
+import { clusterText, eventLine, metadataTexts } from '../output/event-lines.ts';
+import type { Screen } from '../output/screen.ts';
 
 export interface ShownEvent {
   /** Unix ms. */

@@ -3,14 +3,14 @@
  * nothing.
  */
 
-import type { BrokerMetrics, ClusterStatus, ConsumerGroup, MetadataReason, NodeStatus } from '../../index.js';
-import { printable } from '../../base/text/printable.js';
-import { counted } from '../../base/text/words.js';
-import { rateText, RUNNING_BROKER_COLUMNS } from '../output/broker-table.js';
-import { GROUP_COLUMNS, lagText } from '../output/group-table.js';
-import type { Colours } from '../output/screen.js';
-import { listing, ROLE_COLUMN, withRegion, type Column } from '../output/tables.js';
-import { cutText, textWidth } from '../output/text-width.js';
+import type { BrokerMetrics, ClusterStatus, ConsumerGroup, MetadataReason, NodeStatus } from '../../index.ts';
+import { printable } from '../../base/text/printable.ts';
+import { counted } from '../../base/text/words.ts';
+import { rateText, RUNNING_BROKER_COLUMNS } from '../output/broker-table.ts';
+import { GROUP_COLUMNS, lagText } from '../output/group-table.ts';
+import type { Colours } from '../output/screen.ts';
+import { listing, ROLE_COLUMN, withRegion, type Column } from '../output/tables.ts';
+import { cutText, textWidth } from '../output/text-width.ts';
 
 export interface LiveState {
   url: string;

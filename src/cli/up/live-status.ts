@@ -4,15 +4,15 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Cluster, MetadataStore } from '../../index.js';
-import { faultsBesideHealth } from '../../cluster/kafka/faults/faults-in-force.js';
-import { withPartitionAsOne } from '../../service/results/network-partition.js';
-import { clusterLine, eventLine } from '../output/event-lines.js';
-import { followEvents, writeEvents, type ShownEvent } from './live-events.js';
-import { programIn, screenLines, type LiveEvent, type LiveState } from './live-screen.js';
-import { openFullScreen } from '../output/painters.js';
-import { problemsOf } from '../output/problems.js';
-import { canRedraw, type Colours, type Screen } from '../output/screen.js';
+import type { Cluster, MetadataStore } from '../../index.ts';
+import { faultsBesideHealth } from '../../cluster/kafka/faults/faults-in-force.ts';
+import { withPartitionAsOne } from '../../service/results/network-partition.ts';
+import { clusterLine, eventLine } from '../output/event-lines.ts';
+import { followEvents, writeEvents, type ShownEvent } from './live-events.ts';
+import { programIn, screenLines, type LiveEvent, type LiveState } from './live-screen.ts';
+import { openFullScreen } from '../output/painters.ts';
+import { problemsOf } from '../output/problems.ts';
+import { canRedraw, type Colours, type Screen } from '../output/screen.ts';
 
 /** The screen is drawn at most four times a second, and half as often if nothing changes. */
 const FRAME_MS = 250;

@@ -1,12 +1,12 @@
 /** Loads the module of `--state-machine` in the command's own thread, for its name and its definition. */
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { describeMachine } from '../../cluster/machine-name.js';
-import { ClusterError } from '../../base/errors/errors.js';
-import { firstUserFrame } from '../../base/errors/user-frames.js';
-import type { ServedMachine } from '../../service/served.js';
-import { usageError } from '../errors.js';
-import { installAdviceFor } from '../install-advice.js';
+import { describeMachine } from '../../cluster/machine-name.ts';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { firstUserFrame } from '../../base/errors/user-frames.ts';
+import type { ServedMachine } from '../../service/served.ts';
+import { usageError } from '../errors.ts';
+import { installAdviceFor } from '../install-advice.ts';
 
 /** `module`: its URL. Rejects with a usage `CommandError`, or with the error of the module. */
 export function loadMachine(module: string): Promise<Omit<ServedMachine, 'runner'>> {

@@ -3,13 +3,13 @@
  * between, and reads all of them back from the next leader.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { Cluster, MetadataStore, Wait } from '../../index.js';
-import { fetch, produce } from '../../kafka/protocol/schemas/records.js';
-import { NO_UUID } from '../../kafka/protocol/fields.js';
-import { batchOf, readRecords } from '../../kafka/protocol/records.js';
-import { elapsedMs, pause } from './check.js';
-import { askBroker } from '../../kafka/client/connection.js';
-import type { Progress } from '../output/progress.js';
+import type { Cluster, MetadataStore, Wait } from '../../index.ts';
+import { fetch, produce } from '../../kafka/protocol/schemas/records.ts';
+import { NO_UUID } from '../../kafka/protocol/fields.ts';
+import { batchOf, readRecords } from '../../kafka/protocol/records.ts';
+import { elapsedMs, pause } from './check.ts';
+import { askBroker } from '../../kafka/client/connection.ts';
+import type { Progress } from '../output/progress.ts';
 
 export interface MessageReport {
   /** Messages acknowledged before and after the kill. */

@@ -1,9 +1,9 @@
 /** Says that `up` has created a new state, since a mistyped folder or prefix would otherwise look like lost data. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { EtcdStatus } from '../../index.js';
-import { printable } from '../../base/text/printable.js';
-import type { Screen } from '../output/screen.js';
+import type { EtcdStatus } from '../../index.ts';
+import { printable } from '../../base/text/printable.ts';
+import type { Screen } from '../output/screen.ts';
 
 /** Call it before the start. Returns the data folder if it has no cluster yet, and otherwise null. */
 export function findNewFolder(dataDir: string | null): string | null {

@@ -1,12 +1,12 @@
 /** Prints the addresses, nodes and topics of a cluster that `up` has started. */
-import type { BrokerListener } from '../../index.js';
-import { printableJson } from '../../base/text/printable.js';
-import { withSettings } from '../../service/results/served-topics.js';
-import type { OutputFormat } from '../options.js';
-import { coloursFor } from '../output/screen.js';
-import { settledStatus } from './start-nodes.js';
-import { clientSettings, nodeTable, listing, topicTable, type Column } from '../output/tables.js';
-import type { FilledCluster, KafkaRun } from './fill-cluster.js';
+import type { BrokerListener } from '../../index.ts';
+import { printableJson } from '../../base/text/printable.ts';
+import { withSettings } from '../../service/results/served-topics.ts';
+import type { OutputFormat } from '../options.ts';
+import { coloursFor } from '../output/screen.ts';
+import { settledStatus } from './start-nodes.ts';
+import { clientSettings, nodeTable, listing, topicTable, type Column } from '../output/tables.ts';
+import type { FilledCluster, KafkaRun } from './fill-cluster.ts';
 
 const LISTENER_COLUMNS: readonly Column<BrokerListener & { broker: number }>[] = [
   { heading: 'BROKER', text: ({ broker }) => broker, align: 'right' },

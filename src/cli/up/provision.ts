@@ -3,15 +3,15 @@
  * first run on a separate state machine, so that refusals are known before anything changes.
  */
 
-import { ClusterError, partitionId } from '../../index.js';
-import { createMetadataStateMachine } from '../../metadata/metadata-state-machine.js';
-import type { BrokerInfo, ClusterMetadata, ErrorCode, MetadataStore } from '../../index.js';
-import type { NewBroker, NewPartition, NewTopic, Wait } from '../../index.js';
-import type { GivenPlace } from '../../metadata/model.js';
-import { NEWEST_RULES } from '../../base/versions/rules.js';
-import { capitalized, counted } from '../../base/text/words.js';
-import { CommandError, describeError, ExitCode } from '../errors.js';
-import type { ProvisioningPlan, WantedTopic } from '../input/import-file.js';
+import { ClusterError, partitionId } from '../../index.ts';
+import { createMetadataStateMachine } from '../../metadata/metadata-state-machine.ts';
+import type { BrokerInfo, ClusterMetadata, ErrorCode, MetadataStore } from '../../index.ts';
+import type { NewBroker, NewPartition, NewTopic, Wait } from '../../index.ts';
+import type { GivenPlace } from '../../metadata/model.ts';
+import { NEWEST_RULES } from '../../base/versions/rules.ts';
+import { capitalized, counted } from '../../base/text/words.ts';
+import { CommandError, describeError, ExitCode } from '../errors.ts';
+import type { ProvisioningPlan, WantedTopic } from '../input/import-file.ts';
 
 const TOPICS_AT_ONCE = 256;
 /** Kafka's `default.replication.factor`. */

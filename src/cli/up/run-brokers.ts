@@ -1,9 +1,9 @@
 /** Runs the brokers that `up` offers to Kafka clients. */
-import { ClusterError, type BrokerInfo, type Cluster } from '../../index.js';
-import { isPortTaken } from '../../base/platform/listen.js';
-import { MAX_RUNNING_BROKERS } from '../../kafka/broker/settings/catalog.js';
-import { usageError } from '../errors.js';
-import { FIRST_PORT, isOwn, MAX_ID_WITH_PORT } from './provision.js';
+import { ClusterError, type BrokerInfo, type Cluster } from '../../index.ts';
+import { isPortTaken } from '../../base/platform/listen.ts';
+import { MAX_RUNNING_BROKERS } from '../../kafka/broker/settings/catalog.ts';
+import { usageError } from '../errors.ts';
+import { FIRST_PORT, isOwn, MAX_ID_WITH_PORT } from './provision.ts';
 
 /** The most partitions with which brokers run. Each keeps all metadata in memory, and up to 4 kB more per replica. */
 const MAX_PARTITIONS = 50_000;

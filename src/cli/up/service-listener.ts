@@ -1,10 +1,10 @@
 /**
  * The listener that `run` and `drill` add for the user's service, so that its requests differ from those of the test.
  */
-import { SERVICE_LISTENER } from '../../drill/service/service.js';
-import type { Security } from './broker-security.js';
-import type { ClusterRequest } from './up-command.js';
-import type { UpConfig } from './up-config.js';
+import { SERVICE_LISTENER } from '../../drill/service/service.ts';
+import type { Security } from './broker-security.ts';
+import type { ClusterRequest } from './up-command.ts';
+import type { UpConfig } from './up-config.ts';
 
 type Settings = UpConfig['settings'][number];
 

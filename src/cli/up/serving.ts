@@ -1,16 +1,16 @@
 /** Starts the HTTP service for `up`: its address, its access rules, and the messages about it. */
 import { get } from 'node:http';
 import { createServer } from 'node:net';
-import { ClusterError } from '../../base/errors/errors.js';
-import { isPortTaken, listen as listenAt } from '../../base/platform/listen.js';
-import { findAccessProblem, type OptionNames } from '../../service/access.js';
-import type { ApplicationOptions, Lending } from '../../service/parts.js';
-import type { Servable } from '../../service/served.js';
-import type { Service } from '../../service/service.js';
-import { causeOf, codeOf } from '../../base/errors/system-errors.js';
-import { CommandError, ExitCode, usageError } from '../errors.js';
-import type { ListenAddress } from '../options.js';
-import type { Screen } from '../output/screen.js';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { isPortTaken, listen as listenAt } from '../../base/platform/listen.ts';
+import { findAccessProblem, type OptionNames } from '../../service/access.ts';
+import type { ApplicationOptions, Lending } from '../../service/parts.ts';
+import type { Servable } from '../../service/served.ts';
+import type { Service } from '../../service/service.ts';
+import { causeOf, codeOf } from '../../base/errors/system-errors.ts';
+import { CommandError, ExitCode, usageError } from '../errors.ts';
+import type { ListenAddress } from '../options.ts';
+import type { Screen } from '../output/screen.ts';
 
 const DEFAULT_ADDRESS: ListenAddress = { host: '127.0.0.1', port: 7400 };
 /** How long the program on the default port may take to show that it is Conclave. */
@@ -86,7 +86,7 @@ export async function serve(served: Servable, serving: Serving, stderr: Screen):
   const forApplications = { callToken, allowedHosts, maxCallBytes };
   const options = { ...address, token, readOnly, version, ...forApplications, ...lending };
   // Loaded only now, since no other work of the command needs HTTP.
-  const { startService } = await import('../../service/service.js');
+  const { startService } = await import('../../service/service.ts');
   try {
     const service = await startService(served, options);
     stderr.write(`Serving ${service.url}\n`);

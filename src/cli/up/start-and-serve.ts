@@ -1,17 +1,17 @@
 /** The course of an `up` without brokers, on either engine: starts within the time limit, serves, and prints events. */
-import { ClusterError } from '../../index.js';
-import { CommandError, ExitCode } from '../errors.js';
-import { writeEvents } from './live-events.js';
-import { createProgress, type Progress } from '../output/progress.js';
-import { coloursFor, withPlainText } from '../output/screen.js';
-import { checkAddress, serve } from './serving.js';
-import type { Terminal } from '../output/terminal.js';
-import type { ServingRequest } from './up-command.js';
-import { TimeLimit } from '../time-limit.js';
-import { packageVersion } from '../../base/versions/package-version.js';
-import { describeStall, type NamedStall } from '../../cluster/stalled-machine.js';
-import { type Servable } from '../../service/served.js';
-import { stayUp } from './stay-up.js';
+import { ClusterError } from '../../index.ts';
+import { CommandError, ExitCode } from '../errors.ts';
+import { writeEvents } from './live-events.ts';
+import { createProgress, type Progress } from '../output/progress.ts';
+import { coloursFor, withPlainText } from '../output/screen.ts';
+import { checkAddress, serve } from './serving.ts';
+import type { Terminal } from '../output/terminal.ts';
+import type { ServingRequest } from './up-command.ts';
+import { TimeLimit } from '../time-limit.ts';
+import { packageVersion } from '../../base/versions/package-version.ts';
+import { describeStall, type NamedStall } from '../../cluster/stalled-machine.ts';
+import { type Servable } from '../../service/served.ts';
+import { stayUp } from './stay-up.ts';
 
 export interface UpRun<Options extends ServingRequest = ServingRequest> {
   readonly options: Options;

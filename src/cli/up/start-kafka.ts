@@ -1,27 +1,27 @@
 /** Starts Raft nodes with Kafka's metadata within the command's time limit, and explains a start that fails. */
-import { SKIPS_NONCE_CHECK } from '../../base/input/drop-in-options.js';
-import { ClusterError, startCluster, type Cluster, type ClusterOptions } from '../../index.js';
-import { asSentence, counted } from '../../base/text/words.js';
-import { elapsedMs } from './check.js';
-import { CommandError, ExitCode, remark, usageError } from '../errors.js';
-import { Heartbeats } from './heartbeats.js';
-import { findNewFolder } from './new-state.js';
-import { logWriter } from '../output/log-lines.js';
-import { createProgress } from '../output/progress.js';
-import { brokersToRun } from './run-brokers.js';
-import { coloursFor, withPlainText } from '../output/screen.js';
-import { hasFixedAddress, withServiceListener } from './service-listener.js';
-import { clusterOptions, problemOf, startingText, wipeAndReportNodes } from './start-nodes.js';
-import { checkAddress } from './serving.js';
-import type { Terminal } from '../output/terminal.js';
-import { readFolder } from '../../kafka/registry/files/folder.js';
-import { checkSurvivors, SUBJECT_RULE, type ClusterRequest } from './up-command.js';
-import type { UpFilling } from './up-filling.js';
-import type { UpConfig } from './up-config.js';
-import { readClusterInput } from './up-input.js';
-import { TimeLimit } from '../time-limit.js';
-import { fillCluster, portsOf, type FilledCluster, type KafkaRun } from './fill-cluster.js';
-import { inCommandTerms } from '../rewording.js';
+import { SKIPS_NONCE_CHECK } from '../../base/input/drop-in-options.ts';
+import { ClusterError, startCluster, type Cluster, type ClusterOptions } from '../../index.ts';
+import { asSentence, counted } from '../../base/text/words.ts';
+import { elapsedMs } from './check.ts';
+import { CommandError, ExitCode, remark, usageError } from '../errors.ts';
+import { Heartbeats } from './heartbeats.ts';
+import { findNewFolder } from './new-state.ts';
+import { logWriter } from '../output/log-lines.ts';
+import { createProgress } from '../output/progress.ts';
+import { brokersToRun } from './run-brokers.ts';
+import { coloursFor, withPlainText } from '../output/screen.ts';
+import { hasFixedAddress, withServiceListener } from './service-listener.ts';
+import { clusterOptions, problemOf, startingText, wipeAndReportNodes } from './start-nodes.ts';
+import { checkAddress } from './serving.ts';
+import type { Terminal } from '../output/terminal.ts';
+import { readFolder } from '../../kafka/registry/files/folder.ts';
+import { checkSurvivors, SUBJECT_RULE, type ClusterRequest } from './up-command.ts';
+import type { UpFilling } from './up-filling.ts';
+import type { UpConfig } from './up-config.ts';
+import { readClusterInput } from './up-input.ts';
+import { TimeLimit } from '../time-limit.ts';
+import { fillCluster, portsOf, type FilledCluster, type KafkaRun } from './fill-cluster.ts';
+import { inCommandTerms } from '../rewording.ts';
 
 /** Starts and fills the cluster and calls `finish`, all within the time limit. If it rejects, nothing runs any more. */
 export async function startKafka<Result>(

@@ -1,14 +1,14 @@
 /** The steps of `up` that concern only the Raft nodes, whatever they replicate. */
-import type { Cluster, ClusterOptions, ClusterStatus, LogSink, Wait } from '../../index.js';
-import { DEFAULT_TIMEOUT_MS, ELECTION_TIMEOUTS_PER_CALL, fitTimeoutMs } from '../../base/time/default-timeouts.js';
-import { asSentence, counted } from '../../base/text/words.js';
-import { DEFAULT_NODES } from '../../consensus/raft/limits.js';
-import { CommandError, ExitCode, remark } from '../errors.js';
-import type { Progress } from '../output/progress.js';
-import type { Terminal } from '../output/terminal.js';
-import type { TimeLimit } from '../time-limit.js';
-import { pause } from './check.js';
-import type { NodesRequest } from './up-command.js';
+import type { Cluster, ClusterOptions, ClusterStatus, LogSink, Wait } from '../../index.ts';
+import { DEFAULT_TIMEOUT_MS, ELECTION_TIMEOUTS_PER_CALL, fitTimeoutMs } from '../../base/time/default-timeouts.ts';
+import { asSentence, counted } from '../../base/text/words.ts';
+import { DEFAULT_NODES } from '../../consensus/raft/limits.ts';
+import { CommandError, ExitCode, remark } from '../errors.ts';
+import type { Progress } from '../output/progress.ts';
+import type { Terminal } from '../output/terminal.ts';
+import type { TimeLimit } from '../time-limit.ts';
+import { pause } from './check.ts';
+import type { NodesRequest } from './up-command.ts';
 
 export interface NodesRun {
   options: NodesRequest;

@@ -1,14 +1,14 @@
 /** Keeps a started `up` running until Ctrl-C, the end of its handle, or the limit of `--exit-when-unready`. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { messageOf } from '../../base/errors/errors.js';
-import { isEtcd } from '../../etcd/is-etcd.js';
-import { checkReadiness, isMigrating } from '../../service/readiness.js';
-import { type Servable, type ServedHandle } from '../../service/served.js';
-import { asSentence } from '../../base/text/words.js';
-import { CommandError, ExitCode } from '../errors.js';
-import { formatDuration } from '../output/tables.js';
-import { UnreadyTime, type Readiness } from './unready-time.js';
-import type { ServingRequest } from './up-command.js';
+import { messageOf } from '../../base/errors/errors.ts';
+import { isEtcd } from '../../etcd/is-etcd.ts';
+import { checkReadiness, isMigrating } from '../../service/readiness.ts';
+import { type Servable, type ServedHandle } from '../../service/served.ts';
+import { asSentence } from '../../base/text/words.ts';
+import { CommandError, ExitCode } from '../errors.ts';
+import { formatDuration } from '../output/tables.ts';
+import { UnreadyTime, type Readiness } from './unready-time.ts';
+import type { ServingRequest } from './up-command.ts';
 
 const POLL_INTERVAL_MS = 250;
 

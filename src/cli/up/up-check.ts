@@ -1,11 +1,11 @@
 /** `conclave up --check`: runs the checks on a started cluster, and prints their summary. */
-import { printableJson } from '../../base/text/printable.js';
-import { checkFailover, type CheckReport } from './check.js';
-import { CommandError, ExitCode } from '../errors.js';
-import { checkMessages, type MessageReport } from './message-check.js';
-import type { OutputFormat } from '../options.js';
-import type { FilledCluster, KafkaRun } from './fill-cluster.js';
-import { printState } from './print-cluster.js';
+import { printableJson } from '../../base/text/printable.ts';
+import { checkFailover, type CheckReport } from './check.ts';
+import { CommandError, ExitCode } from '../errors.ts';
+import { checkMessages, type MessageReport } from './message-check.ts';
+import type { OutputFormat } from '../options.ts';
+import type { FilledCluster, KafkaRun } from './fill-cluster.ts';
+import { printState } from './print-cluster.ts';
 
 export async function runCheck(run: KafkaRun, started: FilledCluster, output: OutputFormat): Promise<number> {
   const { terminal, progress, wait } = run;

@@ -6,17 +6,17 @@ import {
   brokerConfigOf,
   givenFlag,
   type BrokerConfigOptions,
-} from './broker-config-options.js';
+} from './broker-config-options.ts';
 import {
   addSecurityOptions,
   securityFiles,
   type ParsedSecurityOptions,
   type SecurityFiles,
-} from './broker-security.js';
-import { clientLimits } from '../../consensus/client/limits.js';
-import { usageError } from '../errors.js';
-import { parseToken } from '../remote/verbs.js';
-import { addEtcdOptions, etcdTarget, givenEtcdFlag, type EtcdTarget, type ParsedEtcdOptions } from '../etcd-options.js';
+} from './broker-security.ts';
+import { clientLimits } from '../../consensus/client/limits.ts';
+import { usageError } from '../errors.ts';
+import { parseToken } from '../remote/verbs.ts';
+import { addEtcdOptions, etcdTarget, givenEtcdFlag, type EtcdTarget, type ParsedEtcdOptions } from '../etcd-options.ts';
 import {
   countUpTo,
   offsetOption,
@@ -31,13 +31,13 @@ import {
   timeoutOption,
   type ListenAddress,
   type OutputFormat,
-} from '../options.js';
-import { groupFlags } from '../help-groups.js';
-import { UP_FLAG_GROUPS, UP_HELP } from './up-help.js';
-import { checkServing } from './serving.js';
-import { addApplicationOptions, applicationOptionsOf, type ParsedApplicationOptions } from './application-options.js';
-import type { Regions } from '../../cluster/options/regions.js';
-import type { ApplicationOptions } from '../../service/parts.js';
+} from '../options.ts';
+import { groupFlags } from '../help-groups.ts';
+import { UP_FLAG_GROUPS, UP_HELP } from './up-help.ts';
+import { checkServing } from './serving.ts';
+import { addApplicationOptions, applicationOptionsOf, type ParsedApplicationOptions } from './application-options.ts';
+import type { Regions } from '../../cluster/options/regions.ts';
+import type { ApplicationOptions } from '../../service/parts.ts';
 
 /** The options of every kind of `up`. */
 export interface ServingRequest extends ApplicationOptions {

@@ -2,12 +2,12 @@
  * Gathers Kafka's settings for the brokers of `up`. `--set` overrides the environment, which overrides the files. The
  * library checks their values.
  */
-import { isBrokerSetting } from '../../index.js';
-import type { BrokerConfigOptions, NamedTopic } from './broker-config-options.js';
-import { usageError } from '../errors.js';
-import { completeLikeImages, settingsIn, topicsIn, withFileVariables } from '../input/image-environment.js';
-import { readProperties, type Properties } from '../input/properties-file.js';
-import { readBytes } from '../input/text-file.js';
+import { isBrokerSetting } from '../../index.ts';
+import type { BrokerConfigOptions, NamedTopic } from './broker-config-options.ts';
+import { usageError } from '../errors.ts';
+import { completeLikeImages, settingsIn, topicsIn, withFileVariables } from '../input/image-environment.ts';
+import { readProperties, type Properties } from '../input/properties-file.ts';
+import { readBytes } from '../input/text-file.ts';
 
 export interface UpConfig {
   /** For `brokers.config`: one for each file, and at least one. */

@@ -13,26 +13,26 @@ import {
   type ErrorCode,
   type EtcdPlace,
   type LogSink,
-} from '../../index.js';
-import { printableJson } from '../../base/text/printable.js';
-import { counted } from '../../base/text/words.js';
-import { countsOf, elapsedMs } from './check.js';
-import { describeOlderFormat, engineFacts } from '../output/engine-text.js';
-import { remark, usageError } from '../errors.js';
-import { withAdvice } from '../etcd-options.js';
-import { Heartbeats } from './heartbeats.js';
-import { isNewPrefix, noteNewPrefix } from './new-state.js';
-import { logWriter } from '../output/log-lines.js';
-import { reviewInternalTopics } from '../input/topic-review.js';
-import { checkFilling, differencesFrom, isComplete, isOwn, missingFrom, refusalError, tryToFill } from './provision.js';
-import { coloursFor } from '../output/screen.js';
-import { countsText, factLines, topicTable } from '../output/tables.js';
-import { stepTimeoutMs } from '../../consensus/client/waiting.js';
-import type { Terminal } from '../output/terminal.js';
-import { UP_DEFAULTS, type UpEtcdRequest } from './up-command.js';
-import { DEFAULT_REPLICAS, type UpFilling } from './up-filling.js';
-import { readEtcdInput } from './up-input.js';
-import { startAndServe, type UpRun } from './start-and-serve.js';
+} from '../../index.ts';
+import { printableJson } from '../../base/text/printable.ts';
+import { counted } from '../../base/text/words.ts';
+import { countsOf, elapsedMs } from './check.ts';
+import { describeOlderFormat, engineFacts } from '../output/engine-text.ts';
+import { remark, usageError } from '../errors.ts';
+import { withAdvice } from '../etcd-options.ts';
+import { Heartbeats } from './heartbeats.ts';
+import { isNewPrefix, noteNewPrefix } from './new-state.ts';
+import { logWriter } from '../output/log-lines.ts';
+import { reviewInternalTopics } from '../input/topic-review.ts';
+import { checkFilling, differencesFrom, isComplete, isOwn, missingFrom, refusalError, tryToFill } from './provision.ts';
+import { coloursFor } from '../output/screen.ts';
+import { countsText, factLines, topicTable } from '../output/tables.ts';
+import { stepTimeoutMs } from '../../consensus/client/waiting.ts';
+import type { Terminal } from '../output/terminal.ts';
+import { UP_DEFAULTS, type UpEtcdRequest } from './up-command.ts';
+import { DEFAULT_REPLICAS, type UpFilling } from './up-filling.ts';
+import { readEtcdInput } from './up-input.ts';
+import { startAndServe, type UpRun } from './start-and-serve.ts';
 
 /** By default, a start fails after this time without progress. So a long replay gets all of `--timeout`. */
 const DEFAULT_PATIENCE_MS = stepTimeoutMs(0);

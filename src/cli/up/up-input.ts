@@ -1,10 +1,10 @@
 /** Reads everything that the options of `up`, `run` and `drill` name, before anything starts. */
-import type { EtcdPlace } from '../../index.js';
-import { readLocation } from '../etcd-options.js';
-import { readSecurity, type Security } from './broker-security.js';
-import type { ClusterDefaults, ClusterRequest, UpEtcdRequest } from './up-command.js';
-import { readUpConfig, type UpConfig } from './up-config.js';
-import { fillingOf, type UpFilling } from './up-filling.js';
+import type { EtcdPlace } from '../../index.ts';
+import { readLocation } from '../etcd-options.ts';
+import { readSecurity, type Security } from './broker-security.ts';
+import type { ClusterDefaults, ClusterRequest, UpEtcdRequest } from './up-command.ts';
+import { readUpConfig, type UpConfig } from './up-config.ts';
+import { fillingOf, type UpFilling } from './up-filling.ts';
 
 type Warn = (line: string) => void;
 

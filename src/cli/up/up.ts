@@ -1,20 +1,20 @@
 /** `conclave up` with Kafka's metadata on Raft nodes: starts the cluster, and then serves it or runs the check. */
-import type { Cluster } from '../../index.js';
-import type { Lending } from '../../service/parts.js';
-import type { Service } from '../../service/service.js';
-import { ExitCode } from '../errors.js';
-import { showUntil } from './live-status.js';
-import { coloursFor, type Screen } from '../output/screen.js';
-import { serve } from './serving.js';
-import type { Terminal } from '../output/terminal.js';
-import { UP_DEFAULTS, type ClusterDefaults, type ClusterRequest, type UpRequest } from './up-command.js';
-import { packageVersion } from '../../base/versions/package-version.js';
-import type { KafkaRun } from './fill-cluster.js';
-import { noteNewFolder } from './new-state.js';
-import { printState } from './print-cluster.js';
-import { startKafka } from './start-kafka.js';
-import { runCheck } from './up-check.js';
-import { stayUp } from './stay-up.js';
+import type { Cluster } from '../../index.ts';
+import type { Lending } from '../../service/parts.ts';
+import type { Service } from '../../service/service.ts';
+import { ExitCode } from '../errors.ts';
+import { showUntil } from './live-status.ts';
+import { coloursFor, type Screen } from '../output/screen.ts';
+import { serve } from './serving.ts';
+import type { Terminal } from '../output/terminal.ts';
+import { UP_DEFAULTS, type ClusterDefaults, type ClusterRequest, type UpRequest } from './up-command.ts';
+import { packageVersion } from '../../base/versions/package-version.ts';
+import type { KafkaRun } from './fill-cluster.ts';
+import { noteNewFolder } from './new-state.ts';
+import { printState } from './print-cluster.ts';
+import { startKafka } from './start-kafka.ts';
+import { runCheck } from './up-check.ts';
+import { stayUp } from './stay-up.ts';
 
 /** A cluster that clients can use, and the address of its HTTP service. */
 export interface ServedCluster {

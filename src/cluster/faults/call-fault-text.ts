@@ -1,5 +1,5 @@
 /** Describes a fault of calls in one line. Pure. */
-import type { CallError, CallFault, DisturbedCalls } from './disturbed-calls.js';
+import type { CallError, CallFault, DisturbedCalls } from './disturbed-calls.ts';
 
 /** The error that a fault names or implies. Null: it only delays calls. */
 export function errorOfFault({ error, afterEffect = false, delayMs }: CallFault): CallError | 'drawn' | null {

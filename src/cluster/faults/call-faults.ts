@@ -1,15 +1,15 @@
 /** Checks the options of `disturbCalls()` against the calls that a cluster has. Pure. */
 import { types } from 'node:util';
-import { invalid } from '../../base/errors/errors.js';
-import { refuseUnknown, unknownName } from '../../base/input/known-names.js';
-import { isObject } from '../../base/input/objects.js';
-import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
-import { versionsOf } from '../../definitions/calls/methods.js';
-import type { StateMachineDefinition } from '../../definitions/definition.js';
-import { OPERATIONS } from '../../metadata/store/known-arguments.js';
-import { METHOD_FORMS } from '../../metadata/store/method-forms.js';
-import { errorOfFault } from './call-fault-text.js';
-import type { CallError, CallFault } from './disturbed-calls.js';
+import { invalid } from '../../base/errors/errors.ts';
+import { refuseUnknown, unknownName } from '../../base/input/known-names.ts';
+import { isObject } from '../../base/input/objects.ts';
+import { MAX_DELAY_MS } from '../../consensus/client/start-options.ts';
+import { versionsOf } from '../../definitions/calls/methods.ts';
+import type { StateMachineDefinition } from '../../definitions/definition.ts';
+import { OPERATIONS } from '../../metadata/store/known-arguments.ts';
+import { METHOD_FORMS } from '../../metadata/store/method-forms.ts';
+import { errorOfFault } from './call-fault-text.ts';
+import type { CallError, CallFault } from './disturbed-calls.ts';
 
 export type CallKind = 'write' | 'read' | 'watch';
 

@@ -1,12 +1,12 @@
 /** The faults of calls: decides which of a user's calls they hit, and with which error, delay and outcome. */
 import { types } from 'node:util';
-import { must } from '../../base/errors/assert.js';
-import { ClusterError, invalid, messageOf } from '../../base/errors/errors.js';
-import { createRandom, drawChance, drawInteger, type Random } from '../../base/random/random.js';
-import { performance } from '../../base/time/real-time.js';
-import { errorOfFault } from './call-fault-text.js';
-import { ERRORS_OF, type CallKind } from './call-faults.js';
-import type { CallError, CallFault, DisturbedCalls, SelectableCall } from './disturbed-calls.js';
+import { must } from '../../base/errors/assert.ts';
+import { ClusterError, invalid, messageOf } from '../../base/errors/errors.ts';
+import { createRandom, drawChance, drawInteger, type Random } from '../../base/random/random.ts';
+import { performance } from '../../base/time/real-time.ts';
+import { errorOfFault } from './call-fault-text.ts';
+import { ERRORS_OF, type CallKind } from './call-faults.ts';
+import type { CallError, CallFault, DisturbedCalls, SelectableCall } from './disturbed-calls.ts';
 
 export interface Hit {
   readonly faultId: number;

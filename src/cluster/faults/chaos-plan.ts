@@ -1,11 +1,11 @@
 /** The options of `chaos()`, and the order of its faults. Pure. */
-import { must } from '../../base/errors/assert.js';
-import { invalid } from '../../base/errors/errors.js';
-import { refuseUnknown, unknownName } from '../../base/input/known-names.js';
-import { isObject } from '../../base/input/objects.js';
-import { drawChance, drawFraction, drawInteger, type Random } from '../../base/random/random.js';
-import { integer } from '../../consensus/client/start-options.js';
-import type { ChaosFault, ChaosOptions, ChaosStep } from './disturbed-calls.js';
+import { must } from '../../base/errors/assert.ts';
+import { invalid } from '../../base/errors/errors.ts';
+import { refuseUnknown, unknownName } from '../../base/input/known-names.ts';
+import { isObject } from '../../base/input/objects.ts';
+import { drawChance, drawFraction, drawInteger, type Random } from '../../base/random/random.ts';
+import { integer } from '../../consensus/client/start-options.ts';
+import type { ChaosFault, ChaosOptions, ChaosStep } from './disturbed-calls.ts';
 
 const FAULTS: readonly ChaosFault[] = ['kill', 'pause', 'partition', 'delay', 'calls'];
 const MAX_SEED = 0xffff_ffff;

@@ -1,18 +1,18 @@
 /** Causes the faults of `chaos-plan.ts`, one at a time, through the cluster's public methods. */
 import { randomInt } from 'node:crypto';
-import { ClusterError } from '../../base/errors/errors.js';
-import { throwAtCaller } from '../../base/errors/user-frames.js';
-import { createRandom } from '../../base/random/random.js';
-import { Date } from '../../base/time/real-time.js';
-import { sleep } from '../../base/time/sleep.js';
-import type { Wait } from '../../consensus/client/options.js';
-import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
-import { callerDeadline, deadlineIn, endsBy, remainingMs, stepTimeoutMs } from '../../consensus/client/waiting.js';
-import type { NodeHandle, RaftCluster } from '../cluster.js';
-import { mayBeTransient } from '../status.js';
-import { drawStep, type PlannedStep } from './chaos-plan.js';
-import type { ChaosFault, ChaosOptions, ChaosStep, DisturbedCalls, NumberedChaos } from './disturbed-calls.js';
-import { restoreFaults } from './restore-faults.js';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { throwAtCaller } from '../../base/errors/user-frames.ts';
+import { createRandom } from '../../base/random/random.ts';
+import { Date } from '../../base/time/real-time.ts';
+import { sleep } from '../../base/time/sleep.ts';
+import type { Wait } from '../../consensus/client/options.ts';
+import { MAX_DELAY_MS } from '../../consensus/client/start-options.ts';
+import { callerDeadline, deadlineIn, endsBy, remainingMs, stepTimeoutMs } from '../../consensus/client/waiting.ts';
+import type { NodeHandle, RaftCluster } from '../cluster.ts';
+import { mayBeTransient } from '../status.ts';
+import { drawStep, type PlannedStep } from './chaos-plan.ts';
+import type { ChaosFault, ChaosOptions, ChaosStep, DisturbedCalls, NumberedChaos } from './disturbed-calls.ts';
+import { restoreFaults } from './restore-faults.ts';
 
 interface Surroundings {
   readonly cluster: RaftCluster;

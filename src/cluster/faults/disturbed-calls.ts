@@ -1,5 +1,5 @@
 /** The public types of `disturbCalls()` and `chaos()`. */
-import type { Wait } from '../../consensus/client/options.js';
+import type { Wait } from '../../consensus/client/options.ts';
 
 export type CallError = 'Timeout' | 'NoLeader' | 'Overloaded' | 'OutcomeUnknown' | 'SlowConsumer' | 'Compacted';
 

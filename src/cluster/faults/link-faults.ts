@@ -1,7 +1,7 @@
 /** The faults that a user can set on a link, and the checks of their values. */
-import type { LinkFaultSettings } from '../../consensus/transport/messages.js';
-import { invalid } from '../../base/errors/errors.js';
-import { refuseUnknown } from '../../base/input/known-names.js';
+import type { LinkFaultSettings } from '../../consensus/transport/messages.ts';
+import { invalid } from '../../base/errors/errors.ts';
+import { refuseUnknown } from '../../base/input/known-names.ts';
 
 export interface LinkFaults {
   delayMs?: number | [number, number];

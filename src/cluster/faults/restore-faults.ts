@@ -1,7 +1,7 @@
 /** Heals a link, and gives it the faults that it had in earlier metrics. Its cuts do not return. */
-import type { RaftCluster } from '../cluster.js';
-import type { ClusterMetrics } from '../metrics/metrics.js';
-import type { LinkFaults } from './link-faults.js';
+import type { RaftCluster } from '../cluster.ts';
+import type { ClusterMetrics } from '../metrics/metrics.ts';
+import type { LinkFaults } from './link-faults.ts';
 
 export async function restoreFaults(
   cluster: RaftCluster,

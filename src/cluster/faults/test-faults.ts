@@ -1,13 +1,13 @@
 /** A cluster's faults of calls, and its chaos. Their code is loaded by the first call. */
-import { invalid, type ClusterError } from '../../base/errors/errors.js';
-import { captureSite, userFramesOf, withFrames } from '../../base/errors/user-frames.js';
-import type { RaftCluster } from '../cluster.js';
-import type { ClusterHost } from '../hosts/cluster-host.js';
-import { describeMachine } from '../machine-name.js';
-import { describeCallFault } from './call-fault-text.js';
-import type { CallInjector } from './call-injector.js';
-import type { RunningChaos } from './chaos.js';
-import type { CallFault, Chaos, DisturbedCalls } from './disturbed-calls.js';
+import { invalid, type ClusterError } from '../../base/errors/errors.ts';
+import { captureSite, userFramesOf, withFrames } from '../../base/errors/user-frames.ts';
+import type { RaftCluster } from '../cluster.ts';
+import type { ClusterHost } from '../hosts/cluster-host.ts';
+import { describeMachine } from '../machine-name.ts';
+import { describeCallFault } from './call-fault-text.ts';
+import type { CallInjector } from './call-injector.ts';
+import type { RunningChaos } from './chaos.ts';
+import type { CallFault, Chaos, DisturbedCalls } from './disturbed-calls.ts';
 
 const CHAOS_CALLS = { rate: 0.1 };
 const CHAOS_SLOW_CALLS = { delayMs: 2_000, pauseMs: 5_000 };
@@ -35,7 +35,7 @@ export class TestFaults {
     this.#host.checkRuns();
     const site = captureSite();
     const { stateMachine, seed } = this.#host.options;
-    const { callsOfMachine, callsOfStore, checkCallFault } = await import('./call-faults.js');
+    const { callsOfMachine, callsOfStore, checkCallFault } = await import('./call-faults.ts');
     const known =
       stateMachine === null ? callsOfStore() : callsOfMachine((await describeMachine(stateMachine)).definition);
     const fault: CallFault = checkCallFault(given, known);
@@ -52,7 +52,7 @@ export class TestFaults {
   }
 
   async startChaos(given: unknown): Promise<Chaos> {
-    const [{ checkChaos }, { RunningChaos }] = await Promise.all([import('./chaos-plan.js'), import('./chaos.js')]);
+    const [{ checkChaos }, { RunningChaos }] = await Promise.all([import('./chaos-plan.ts'), import('./chaos.ts')]);
     const host = this.#host;
     const options = checkChaos(given, host.options.seed, this.#cluster.nodeIds.length);
     const injector = options.faults.includes('calls') ? await this.#loadInjector() : null;
@@ -120,7 +120,7 @@ export class TestFaults {
   }
 
   async #loadInjector(): Promise<CallInjector> {
-    const { CallInjector } = await import('./call-injector.js');
+    const { CallInjector } = await import('./call-injector.ts');
     if (this.#injector !== null) return this.#injector;
     const { router, options, ended } = this.#host;
     const injector = new CallInjector(router, options.electionTimeoutMs);

@@ -2,18 +2,18 @@
  * The table of a cluster's actors, by their file names in `actors/`. The compiler checks both `spawn` and each actor's
  * own module against it. Types only.
  */
-import type { LinkConfig } from '../../consensus/transport/link-state.js';
+import type { LinkConfig } from '../../consensus/transport/link-state.ts';
 import type {
   RaftNodeConfig,
   RaftNodeControl,
   StateStoreConfig,
   StateStoreControl,
   TransportLinkControl,
-} from '../../consensus/ports/messages.js';
-import type { ErrorValue } from '../../base/errors/errors.js';
-import type { Member } from '../../consensus/raft/messages.js';
-import type { HeldLock } from '../../consensus/storage/lock-file.js';
-import type { ClusterPlace, FolderRequest } from '../../consensus/storage/node-folders.js';
+} from '../../consensus/ports/messages.ts';
+import type { ErrorValue } from '../../base/errors/errors.ts';
+import type { Member } from '../../consensus/raft/messages.ts';
+import type { HeldLock } from '../../consensus/storage/lock-file.ts';
+import type { ClusterPlace, FolderRequest } from '../../consensus/storage/node-folders.ts';
 
 /** What the metadata state machine needs, besides what every store does. */
 export interface MetadataStoreConfig extends StateStoreConfig {

@@ -2,15 +2,15 @@
  * Storage for the nodes of a cluster without a `dataDir`: log, term, vote and snapshots, in memory owned by the host. A
  * killed node finds its data again, as on a disk. The data ends with the cluster.
  */
-import { newClusterId } from '../../consensus/storage/cluster-id.js';
-import { must } from '../../base/errors/assert.js';
-import type { Configuration, Member } from '../../consensus/raft/messages.js';
-import { adoptNewestSnapshot, type SnapshotFolder } from '../../consensus/storage/adopt-snapshot.js';
-import { createFilesInMemory, diskOf, releaseFilesInMemory } from '../../consensus/storage/node-memory.js';
-import type { NodeFiles } from '../../consensus/storage/storage.js';
-import type { NodeRequest } from '../../consensus/storage/node-folders.js';
-import type { ClusterStorage } from './cluster-storage.js';
-import { randomUuid } from '../../base/random/random-uuid.js';
+import { newClusterId } from '../../consensus/storage/cluster-id.ts';
+import { must } from '../../base/errors/assert.ts';
+import type { Configuration, Member } from '../../consensus/raft/messages.ts';
+import { adoptNewestSnapshot, type SnapshotFolder } from '../../consensus/storage/adopt-snapshot.ts';
+import { createFilesInMemory, diskOf, releaseFilesInMemory } from '../../consensus/storage/node-memory.ts';
+import type { NodeFiles } from '../../consensus/storage/storage.ts';
+import type { NodeRequest } from '../../consensus/storage/node-folders.ts';
+import type { ClusterStorage } from './cluster-storage.ts';
+import { randomUuid } from '../../base/random/random-uuid.ts';
 
 export class ClusterMemory implements ClusterStorage {
   readonly isNew = true;

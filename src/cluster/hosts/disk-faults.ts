@@ -1,6 +1,6 @@
 /** Names failed and stalled disks in the errors of calls. It names no path, since HTTP callers see them. */
-import { causeOf } from '../../base/errors/system-errors.js';
-import type { NodeHost } from './node-host.js';
+import { causeOf } from '../../base/errors/system-errors.ts';
+import type { NodeHost } from './node-host.ts';
 
 /** Null if all disks work, as far as the host knows. */
 export function describeDiskFaults(nodes: Iterable<NodeHost>): string | null {

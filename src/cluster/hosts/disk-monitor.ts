@@ -1,7 +1,7 @@
 /** Polls the disk records of a node's two threads, to notice a disk call that does not return. */
-import { clearTimeout, setTimeout } from '../../base/time/real-time.js';
-import { DiskRecord } from '../../consensus/storage/disk-record.js';
-import { BLOCKED_AFTER_MS } from '../status.js';
+import { clearTimeout, setTimeout } from '../../base/time/real-time.ts';
+import { DiskRecord } from '../../consensus/storage/disk-record.ts';
+import { BLOCKED_AFTER_MS } from '../status.ts';
 
 const INTERVAL_MS = 250;
 

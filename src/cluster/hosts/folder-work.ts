@@ -2,12 +2,12 @@
  * Runs work on the folder of a node or a broker in a thread of its own, which ends with the work. A disk that stalls
  * then holds up neither the host's thread nor the work on another folder.
  */
-import { ClusterError, toClusterError } from '../../base/errors/errors.js';
-import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
-import type { HeldLock } from '../../consensus/storage/lock-file.js';
-import type { Actor, ActorSystem } from '../../runtime/actor-system.js';
-import { endError } from '../../runtime/end-error.js';
-import type { FolderWorkActor, Outcome } from './cluster-actors.js';
+import { ClusterError, toClusterError } from '../../base/errors/errors.ts';
+import { MAX_DELAY_MS } from '../../consensus/client/start-options.ts';
+import type { HeldLock } from '../../consensus/storage/lock-file.ts';
+import type { Actor, ActorSystem } from '../../runtime/actor-system.ts';
+import { endError } from '../../runtime/end-error.ts';
+import type { FolderWorkActor, Outcome } from './cluster-actors.ts';
 
 export type FolderSystem = Pick<ActorSystem<{ 'folder-work': FolderWorkActor }>, 'spawn'>;
 

@@ -1,11 +1,11 @@
 /** The snapshot at a clean stop: of a definition in a data folder, and of any user's state machine on etcd. */
-import { isRefusedReplay } from '../../consensus/state-machine/result-difference.js';
-import { FAILED_SNAPSHOT } from '../../consensus/state-machine/snapshot-not-saved.js';
-import { isUnsupportedVersion } from '../../consensus/state-machine/state-machine.js';
-import { ClusterError, messageOf } from '../../base/errors/errors.js';
-import type { Actor, ActorSystem } from '../../runtime/actor-system.js';
-import { endError } from '../../runtime/end-error.js';
-import type { ClusterActors } from './cluster-actors.js';
+import { isRefusedReplay } from '../../consensus/state-machine/result-difference.ts';
+import { FAILED_SNAPSHOT } from '../../consensus/state-machine/snapshot-not-saved.ts';
+import { isUnsupportedVersion } from '../../consensus/state-machine/state-machine.ts';
+import { ClusterError, messageOf } from '../../base/errors/errors.ts';
+import type { Actor, ActorSystem } from '../../runtime/actor-system.ts';
+import { endError } from '../../runtime/end-error.ts';
+import type { ClusterActors } from './cluster-actors.ts';
 
 /** Below the ten seconds after which `docker stop` kills a process. */
 export const LAST_SNAPSHOT_TIMEOUT_MS = 8_000;

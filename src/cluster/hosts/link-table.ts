@@ -2,13 +2,13 @@
  * The links between all nodes of a cluster, one for each pair, and their attachment to the current incarnation of each
  * node.
  */
-import { must } from '../../base/errors/assert.js';
-import type { ActorSystem } from '../../runtime/actor-system.js';
-import { LinkHost } from './link-host.js';
-import type { NodeHost, NodeInstance } from './node-host.js';
-import { MAX_NODES } from '../../consensus/raft/limits.js';
-import { crossesRegions, joinRegion, type Regions } from '../options/regions.js';
-import type { ClusterActors } from './cluster-actors.js';
+import { must } from '../../base/errors/assert.ts';
+import type { ActorSystem } from '../../runtime/actor-system.ts';
+import { LinkHost } from './link-host.ts';
+import type { NodeHost, NodeInstance } from './node-host.ts';
+import { MAX_NODES } from '../../consensus/raft/limits.ts';
+import { crossesRegions, joinRegion, type Regions } from '../options/regions.ts';
+import type { ClusterActors } from './cluster-actors.ts';
 
 export interface LinkTableOptions {
   readonly system: ActorSystem<ClusterActors>;

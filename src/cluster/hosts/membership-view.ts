@@ -2,9 +2,9 @@
  * The host's view of the membership: the last reported configuration, the connected links, and whether there is a
  * majority. This file changes nothing; `membership.ts` does.
  */
-import { sameConfiguration } from '../../consensus/raft/configuration.js';
-import type { Configuration } from '../../consensus/raft/messages.js';
-import type { NodeHost } from './node-host.js';
+import { sameConfiguration } from '../../consensus/raft/configuration.ts';
+import type { Configuration } from '../../consensus/raft/messages.ts';
+import type { NodeHost } from './node-host.ts';
 
 export const NO_MEMBERS: Configuration = { voters: [], learners: [] };
 

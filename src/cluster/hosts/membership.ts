@@ -4,13 +4,13 @@
  * Only when it has caught up is the old voter removed, and only after that is committed is the new one promoted (thesis
  * 4; KIP-853 for (id, incarnation)).
  */
-import { includesMember, sameMember } from '../../consensus/raft/configuration.js';
-import { defaultRaftLimits } from '../../consensus/raft/limits.js';
-import type { Member, MembershipChange, RefusalReason } from '../../consensus/raft/messages.js';
-import type { RaftStatus } from '../../consensus/raft/status.js';
-import { ClusterError, invalid } from '../../base/errors/errors.js';
-import { asSentence } from '../../base/text/words.js';
-import type { Actor } from '../../runtime/actor-system.js';
+import { includesMember, sameMember } from '../../consensus/raft/configuration.ts';
+import { defaultRaftLimits } from '../../consensus/raft/limits.ts';
+import type { Member, MembershipChange, RefusalReason } from '../../consensus/raft/messages.ts';
+import type { RaftStatus } from '../../consensus/raft/status.ts';
+import { ClusterError, invalid } from '../../base/errors/errors.ts';
+import { asSentence } from '../../base/text/words.ts';
+import type { Actor } from '../../runtime/actor-system.ts';
 import {
   checkDeadline,
   deadlineIn,
@@ -18,10 +18,10 @@ import {
   timeoutMessage,
   type Changes,
   type Deadline,
-} from '../../consensus/client/waiting.js';
-import type { ClusterActors } from './cluster-actors.js';
-import type { Divergence } from '../replicas/divergence.js';
-import type { ClusterStatus } from '../status.js';
+} from '../../consensus/client/waiting.ts';
+import type { ClusterActors } from './cluster-actors.ts';
+import type { Divergence } from '../replicas/divergence.ts';
+import type { ClusterStatus } from '../status.ts';
 
 type Problems = Pick<ClusterStatus, 'problems' | 'reasons'>;
 

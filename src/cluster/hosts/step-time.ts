@@ -1,9 +1,9 @@
 /** The default time limits for reading a data folder. They grow with its size, which is measured in the background. */
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Wait } from '../../consensus/client/options.js';
-import { callerDeadline, deadlineIn, stepTimeoutMs, type Deadline } from '../../consensus/client/waiting.js';
-import type { FileOptions } from '../options/options.js';
+import type { Wait } from '../../consensus/client/options.ts';
+import { callerDeadline, deadlineIn, stepTimeoutMs, type Deadline } from '../../consensus/client/waiting.ts';
+import type { FileOptions } from '../options/options.ts';
 
 const BLOCK_BYTES = 512;
 

@@ -1,17 +1,17 @@
 /** The part of a cluster's public interface that concerns Kafka: brokers, test helpers and isolation. Types only. */
-import type { ClientInfo } from '../../kafka/broker/clients/client-info.js';
-import type { BrokerCounts } from '../../kafka/broker/control/host-messages.js';
-import type { BrokerListener } from '../../kafka/broker/endpoints.js';
-import type { Finding } from '../../kafka/broker/findings/findings.js';
-import type { AccessControl } from '../../kafka/broker/security/access-rules.js';
-import type { BrokerSetting } from '../../kafka/broker/apis/shared/broker-configs.js';
-import type { Rebalance } from '../../kafka/broker/findings/given-reasons.js';
-import type { ConsumerGroup, GroupOptions } from '../../metadata/store/consumer-groups.js';
-import type { ReadOptions, Wait } from '../../consensus/client/options.js';
-import type { DisturbedRegistry, RegistryFault } from './faults/registry-disturbances.js';
-import type { DisturbedRequests, RequestFault, RequestRecord } from './faults/disturbed-requests.js';
-import type { SchemaRegistryOptions } from './options/registry-options.js';
-import type { TopicDefaults } from './helpers/effective-settings.js';
+import type { ClientInfo } from '../../kafka/broker/clients/client-info.ts';
+import type { BrokerCounts } from '../../kafka/broker/control/host-messages.ts';
+import type { BrokerListener } from '../../kafka/broker/endpoints.ts';
+import type { Finding } from '../../kafka/broker/findings/findings.ts';
+import type { AccessControl } from '../../kafka/broker/security/access-rules.ts';
+import type { BrokerSetting } from '../../kafka/broker/apis/shared/broker-configs.ts';
+import type { Rebalance } from '../../kafka/broker/findings/given-reasons.ts';
+import type { ConsumerGroup, GroupOptions } from '../../metadata/store/consumer-groups.ts';
+import type { ReadOptions, Wait } from '../../consensus/client/options.ts';
+import type { DisturbedRegistry, RegistryFault } from './faults/registry-disturbances.ts';
+import type { DisturbedRequests, RequestFault, RequestRecord } from './faults/disturbed-requests.ts';
+import type { SchemaRegistryOptions } from './options/registry-options.ts';
+import type { TopicDefaults } from './helpers/effective-settings.ts';
 import type {
   GroupWait,
   MessageOptions,
@@ -23,7 +23,7 @@ import type {
   TopicMessage,
   TopicOffsets,
   TracedMessage,
-} from './helpers/topic-messages.js';
+} from './helpers/topic-messages.ts';
 
 export interface ResetOptions {
   /** The longest time to wait for the groups that were consuming to rejoin and find their positions. Default: 0. */

@@ -1,8 +1,8 @@
 /** What the service and drills need of Kafka's half of a running cluster, and its public interface does not offer. */
-import type { AskRegistry } from '../../kafka/registry/codec.js';
-import type { SendToRegistry } from '../../kafka/registry/host-messages.js';
-import type { Baseline, KafkaFeatures } from './cluster.js';
-import type { BrokerSet } from './hosts/broker-set.js';
+import type { AskRegistry } from '../../kafka/registry/codec.ts';
+import type { SendToRegistry } from '../../kafka/registry/host-messages.ts';
+import type { Baseline, KafkaFeatures } from './cluster.ts';
+import type { BrokerSet } from './hosts/broker-set.ts';
 
 export interface KafkaInternals {
   /** Reaches the schema registry without sockets, which a test's mock of HTTP would catch. */

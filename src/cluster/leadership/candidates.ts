@@ -1,10 +1,10 @@
 /** Gathers what the host knows of each node's fitness to lead. */
-import { includesMember } from '../../consensus/raft/configuration.js';
-import type { LinkHost } from '../hosts/link-host.js';
-import type { NodeHost } from '../hosts/node-host.js';
-import { STATUS_TIMEOUT_MS } from '../metrics/gather.js';
-import type { Candidate } from './fitness.js';
-import type { LeadershipHost } from './leadership-host.js';
+import { includesMember } from '../../consensus/raft/configuration.ts';
+import type { LinkHost } from '../hosts/link-host.ts';
+import type { NodeHost } from '../hosts/node-host.ts';
+import { STATUS_TIMEOUT_MS } from '../metrics/gather.ts';
+import type { Candidate } from './fitness.ts';
+import type { LeadershipHost } from './leadership-host.ts';
 
 export interface Candidates {
   readonly nodes: readonly Candidate[];

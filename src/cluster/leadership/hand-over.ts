@@ -1,10 +1,10 @@
 /** The transfer of the leadership before a leader stops. */
-import { ClusterError } from '../../base/errors/errors.js';
-import { includesMember } from '../../consensus/raft/configuration.js';
-import type { ClusterHost } from '../hosts/cluster-host.js';
-import type { NodeHost } from '../hosts/node-host.js';
-import { gatherCandidates } from './candidates.js';
-import { chooseSuccessor } from './fitness.js';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { includesMember } from '../../consensus/raft/configuration.ts';
+import type { ClusterHost } from '../hosts/cluster-host.ts';
+import type { NodeHost } from '../hosts/node-host.ts';
+import { gatherCandidates } from './candidates.ts';
+import { chooseSuccessor } from './fitness.ts';
 
 /** A user's replica that is too busy to respond must not delay the stop. Its record shows what it has applied. */
 const BUSY_AFTER_MS = 100;

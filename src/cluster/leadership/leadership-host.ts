@@ -1,8 +1,8 @@
 /** What the choice of a leader needs from the cluster's host. Types only. */
-import type { Changes } from '../../consensus/client/waiting.js';
-import type { MembershipView } from '../hosts/membership-view.js';
-import type { StatusSources } from '../metrics/gather.js';
-import type { ResolvedOptions } from '../options/options.js';
+import type { Changes } from '../../consensus/client/waiting.ts';
+import type { MembershipView } from '../hosts/membership-view.ts';
+import type { StatusSources } from '../metrics/gather.ts';
+import type { ResolvedOptions } from '../options/options.ts';
 
 export interface LeadershipHost extends Pick<StatusSources, 'router' | 'nodes' | 'links' | 'replicas' | 'divergence'> {
   readonly options: ResolvedOptions;

@@ -2,11 +2,11 @@
  * `cluster.transferLeadership`. A leader accepts no writes during an attempt (thesis 3.10), so the host starts one only
  * if it can succeed, and leaves time for writes after one that failed.
  */
-import { ClusterError, invalid } from '../../base/errors/errors.js';
-import { remainingMs, timeoutMessage, type Deadline } from '../../consensus/client/waiting.js';
-import { performance } from '../../base/time/real-time.js';
-import { STATUS_TIMEOUT_MS } from '../metrics/gather.js';
-import type { ClusterHost } from '../hosts/cluster-host.js';
+import { ClusterError, invalid } from '../../base/errors/errors.ts';
+import { remainingMs, timeoutMessage, type Deadline } from '../../consensus/client/waiting.ts';
+import { performance } from '../../base/time/real-time.ts';
+import { STATUS_TIMEOUT_MS } from '../metrics/gather.ts';
+import type { ClusterHost } from '../hosts/cluster-host.ts';
 
 /** The pause after a failed attempt, as a multiple of its duration. */
 const PAUSE_FACTOR = 3;

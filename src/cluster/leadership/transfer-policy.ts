@@ -1,7 +1,7 @@
 /** Decides when the host moves the leadership, and where to. Pure: the caller passes the time. */
-import { BLOCKED_AFTER_MS } from '../status.js';
-import { findMostApplied, isFit, type Candidate } from './fitness.js';
-import type { TransferReason } from './transfer-reason.js';
+import { BLOCKED_AFTER_MS } from '../status.ts';
+import { findMostApplied, isFit, type Candidate } from './fitness.ts';
+import type { TransferReason } from './transfer-reason.ts';
 
 const SHORTEST_BACKOFF_MS = 1_000;
 /** The wait for one node doubles this often. */

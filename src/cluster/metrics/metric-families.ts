@@ -17,7 +17,7 @@ import {
   problem,
   whole,
   type Samples,
-} from './metric-samples.js';
+} from './metric-samples.ts';
 
 export interface MetricFamily {
   readonly name: string;

@@ -2,14 +2,14 @@
  * The sources of the metrics' samples: one for the whole cluster, or one for each node, link, direction or thread, with
  * labels.
  */
-import type { BrokerCounts, BrokerMetrics } from '../kafka-types.js';
-import type { DirectionReport } from '../../consensus/transport/messages.js';
-import type { MetadataHealth, MetadataReason } from '../../metadata/queries/health.js';
-import type { HistogramCounts } from '../../consensus/metrics/histogram.js';
-import type { MetadataStoreMetrics } from '../../consensus/metrics/metadata-store-meters.js';
-import type { RaftNodeMetrics } from '../../consensus/metrics/raft-node-meters.js';
-import type { ThreadUsage } from '../../consensus/metrics/thread-meter.js';
-import type { ClusterMetrics, LinkMetrics, NodeMetrics } from './metrics.js';
+import type { BrokerCounts, BrokerMetrics } from '../kafka-types.ts';
+import type { DirectionReport } from '../../consensus/transport/messages.ts';
+import type { MetadataHealth, MetadataReason } from '../../metadata/queries/health.ts';
+import type { HistogramCounts } from '../../consensus/metrics/histogram.ts';
+import type { MetadataStoreMetrics } from '../../consensus/metrics/metadata-store-meters.ts';
+import type { RaftNodeMetrics } from '../../consensus/metrics/raft-node-meters.ts';
+import type { ThreadUsage } from '../../consensus/metrics/thread-meter.ts';
+import type { ClusterMetrics, LinkMetrics, NodeMetrics } from './metrics.ts';
 
 export type Labels = Readonly<Record<string, string | number>>;
 

@@ -1,12 +1,12 @@
 /** The metrics of a cluster as plain data. Types only. `gather.ts` collects them, and `prometheus.ts` prints them. */
-import type { BrokerMetrics } from '../kafka-types.js';
-import type { DirectionReport } from '../../consensus/transport/messages.js';
-import type { MetadataHealth } from '../../metadata/queries/health.js';
-import type { MetadataStoreMetrics } from '../../consensus/metrics/metadata-store-meters.js';
-import type { RaftNodeMetrics } from '../../consensus/metrics/raft-node-meters.js';
-import type { ThreadUsage } from '../../consensus/metrics/thread-meter.js';
-import type { ClientMetrics } from '../../consensus/client/client-metrics.js';
-import type { LinkStatus } from '../status.js';
+import type { BrokerMetrics } from '../kafka-types.ts';
+import type { DirectionReport } from '../../consensus/transport/messages.ts';
+import type { MetadataHealth } from '../../metadata/queries/health.ts';
+import type { MetadataStoreMetrics } from '../../consensus/metrics/metadata-store-meters.ts';
+import type { RaftNodeMetrics } from '../../consensus/metrics/raft-node-meters.ts';
+import type { ThreadUsage } from '../../consensus/metrics/thread-meter.ts';
+import type { ClientMetrics } from '../../consensus/client/client-metrics.ts';
+import type { LinkStatus } from '../status.ts';
 
 export interface NodeMetrics {
   readonly node: number;

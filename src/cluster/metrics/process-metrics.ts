@@ -1,7 +1,7 @@
 /** The resources that the host's process has used, for whatever purpose. */
-import { ThreadMeter } from '../../consensus/metrics/thread-meter.js';
-import { performance } from '../../base/time/real-time.js';
-import type { ProcessMetrics } from './metrics.js';
+import { ThreadMeter } from '../../consensus/metrics/thread-meter.ts';
+import { performance } from '../../base/time/real-time.ts';
+import type { ProcessMetrics } from './metrics.ts';
 
 const hostThread = new ThreadMeter();
 

@@ -2,10 +2,10 @@
  * Formats metrics as text for Prometheus (exposition format 0.0.4, served as `text/plain; version=0.0.4`). Pure.
  * `metric-families.ts` lists the metrics.
  */
-import type { HistogramCounts } from '../../consensus/metrics/histogram.js';
-import { metricFamilies, type MetricFamily } from './metric-families.js';
-import type { Labels, Sample } from './metric-samples.js';
-import type { ClusterMetrics } from './metrics.js';
+import type { HistogramCounts } from '../../consensus/metrics/histogram.ts';
+import { metricFamilies, type MetricFamily } from './metric-families.ts';
+import type { Labels, Sample } from './metric-samples.ts';
+import type { ClusterMetrics } from './metrics.ts';
 
 /** The body of `GET /metrics`. Families without samples are left out. */
 export function prometheusText(metrics: ClusterMetrics): string {

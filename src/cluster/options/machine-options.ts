@@ -1,12 +1,12 @@
 /** Resolves the options of a cluster that runs a user's state machine. */
-import { invalid } from '../../base/errors/errors.js';
+import { invalid } from '../../base/errors/errors.ts';
 import {
   brokerSessionOption,
   moduleUrl,
   resolveRaftOptions,
   type GivenOptions,
   type ResolvedOptions,
-} from './options.js';
+} from './options.ts';
 
 export interface ResolvedMachineOptions extends ResolvedOptions {
   readonly stateMachine: string;

@@ -1,5 +1,5 @@
 /** The option `regions`: its checks, and which links it delays. The command and the benchmark share them. */
-import { invalid } from '../../base/errors/errors.js';
+import { invalid } from '../../base/errors/errors.ts';
 
 /** The node ids of each region. */
 export type Regions = readonly (readonly number[])[];

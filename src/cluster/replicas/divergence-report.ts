@@ -1,5 +1,5 @@
 /** What the status says of Raft nodes that have diverged. Pure. */
-import { describeDifference, type ResultDifference } from '../../consensus/state-machine/result-difference.js';
+import { describeDifference, type ResultDifference } from '../../consensus/state-machine/result-difference.ts';
 
 /** Its index and command are those of the earliest difference. */
 export interface NodeDivergence extends ResultDifference {

@@ -1,15 +1,15 @@
 /** The Raft nodes that have diverged, and what the host does about them. Their stores reach that verdict themselves. */
-import { invalid, type ClusterError } from '../../base/errors/errors.js';
-import type { DivergenceReport } from '../../consensus/client/router.js';
-import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
-import { deadlineIn, remainingMs, type Deadline } from '../../consensus/client/waiting.js';
-import { includesMember } from '../../consensus/raft/configuration.js';
-import { refuseDiverged, type ResultDifference } from '../../consensus/state-machine/result-difference.js';
-import type { EventFeed } from '../events.js';
-import { LAST_SNAPSHOT_TIMEOUT_MS } from '../hosts/last-snapshot.js';
-import type { NodeHost } from '../hosts/node-host.js';
-import type { LeadershipHost } from '../leadership/leadership-host.js';
-import { describeDivergedNodes, type NodeDivergence } from './divergence-report.js';
+import { invalid, type ClusterError } from '../../base/errors/errors.ts';
+import type { DivergenceReport } from '../../consensus/client/router.ts';
+import { MAX_DELAY_MS } from '../../consensus/client/start-options.ts';
+import { deadlineIn, remainingMs, type Deadline } from '../../consensus/client/waiting.ts';
+import { includesMember } from '../../consensus/raft/configuration.ts';
+import { refuseDiverged, type ResultDifference } from '../../consensus/state-machine/result-difference.ts';
+import type { EventFeed } from '../events.ts';
+import { LAST_SNAPSHOT_TIMEOUT_MS } from '../hosts/last-snapshot.ts';
+import type { NodeHost } from '../hosts/node-host.ts';
+import type { LeadershipHost } from '../leadership/leadership-host.ts';
+import { describeDivergedNodes, type NodeDivergence } from './divergence-report.ts';
 
 export interface DivergenceHost extends Omit<LeadershipHost, 'divergence'> {
   readonly events: EventFeed;

@@ -1,9 +1,9 @@
 /** The host's access to one state that a node's store captures. */
-import type { CaptureControl, CaptureForm } from '../../consensus/ports/messages.js';
-import { randomUuid } from '../../base/random/random-uuid.js';
-import type { Remote } from '../../runtime/remote.js';
-import { checkDeadline, endsBy, type Deadline } from '../../consensus/client/waiting.js';
-import type { NodeHost } from '../hosts/node-host.js';
+import type { CaptureControl, CaptureForm } from '../../consensus/ports/messages.ts';
+import { randomUuid } from '../../base/random/random-uuid.ts';
+import type { Remote } from '../../runtime/remote.ts';
+import { checkDeadline, endsBy, type Deadline } from '../../consensus/client/waiting.ts';
+import type { NodeHost } from '../hosts/node-host.ts';
 
 export class NodeCapture {
   readonly node: NodeHost;

@@ -1,5 +1,5 @@
 /** The result of `cluster.verify()`. Types only. */
-import type { StateDifference } from '../../consensus/state-machine/state-difference.js';
+import type { StateDifference } from '../../consensus/state-machine/state-difference.ts';
 
 export interface VerifyReport {
   /** Whether the compared nodes have equal states. Null if fewer than two could be compared. */

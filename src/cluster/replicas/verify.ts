@@ -1,14 +1,14 @@
 /** Compares the states of running nodes at one log index, by their hashes, while writes continue. */
-import { AgreedIndex } from '../../consensus/state-machine/agreed-index.js';
-import type { StateDifference } from '../../consensus/state-machine/state-difference.js';
-import { ClusterError } from '../../base/errors/errors.js';
-import { checkDeadline, endsBy, type Deadline } from '../../consensus/client/waiting.js';
-import { performance, setImmediate } from '../../base/time/real-time.js';
-import type { ClusterHost } from '../hosts/cluster-host.js';
-import { LAST_SNAPSHOT_TIMEOUT_MS } from '../hosts/last-snapshot.js';
-import type { NodeHost } from '../hosts/node-host.js';
-import { NodeCapture } from './node-capture.js';
-import type { SkippedNode, VerifyReport } from './verify-report.js';
+import { AgreedIndex } from '../../consensus/state-machine/agreed-index.ts';
+import type { StateDifference } from '../../consensus/state-machine/state-difference.ts';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { checkDeadline, endsBy, type Deadline } from '../../consensus/client/waiting.ts';
+import { performance, setImmediate } from '../../base/time/real-time.ts';
+import type { ClusterHost } from '../hosts/cluster-host.ts';
+import { LAST_SNAPSHOT_TIMEOUT_MS } from '../hosts/last-snapshot.ts';
+import type { NodeHost } from '../hosts/node-host.ts';
+import { NodeCapture } from './node-capture.ts';
+import type { SkippedNode, VerifyReport } from './verify-report.ts';
 
 /** Even a node that is cut off may have committed entries on their way to its store. */
 const MIN_POLLS = 3;
@@ -123,7 +123,7 @@ export class Verification {
     const ofHashes = { index, groups: groups.map(idsOf), path: null };
     if (!this.#host.runsDefinition) return ofHashes;
     // Loaded only now, since other clusters do not need the serializer.
-    const states = new (await import('../../definitions/snapshots/state-groups.js')).StateGroups();
+    const states = new (await import('../../definitions/snapshots/state-groups.ts')).StateGroups();
     for (const group of groups) {
       const snapshot = await group[0]?.read('bytes').catch(() => undefined);
       checkDeadline(this.#options.deadline);

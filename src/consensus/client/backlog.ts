@@ -2,8 +2,8 @@
  * A host's unanswered commands, or its unanswered queries. Only the user's own calls count. One that was sent counts
  * even after its caller has gone, since it still occupies the replica.
  */
-import { clientLimits } from './limits.js';
-import type { LoadHost } from './load-gate.js';
+import { clientLimits } from './limits.ts';
+import type { LoadHost } from './load-gate.ts';
 
 export class Backlog {
   size = 0;

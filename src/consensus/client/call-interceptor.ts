@@ -1,7 +1,7 @@
 /** What stands between a user's calls and the router, once a test has disturbed calls. Types only. */
-import type { ClusterError } from '../../base/errors/errors.js';
-import type { CallArguments } from './options.js';
-import type { Writer } from './write.js';
+import type { ClusterError } from '../../base/errors/errors.ts';
+import type { CallArguments } from './options.ts';
+import type { Writer } from './write.ts';
 
 /** A user's call whose arguments were checked and copied, so that it can be sent at any later time. */
 export interface InterceptedCall {

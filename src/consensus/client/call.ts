@@ -2,9 +2,9 @@
  * The common part of pending writes and reads: a promise that a deadline, an AbortSignal or a stop may end before its
  * response arrives.
  */
-import { clientLimits } from './limits.js';
-import type { Caller } from './call-sites.js';
-import { clearImmediate, clearTimeout, performance, setImmediate, setTimeout } from '../../base/time/real-time.js';
+import { clientLimits } from './limits.ts';
+import type { Caller } from './call-sites.ts';
+import { clearImmediate, clearTimeout, performance, setImmediate, setTimeout } from '../../base/time/real-time.ts';
 
 /** The reasons for ending a call without its response. */
 export type Interruption = 'Timeout' | 'Aborted' | 'Stopped';

@@ -1,7 +1,7 @@
 /** The counters of a host's calls: pending ones, and writes that ended without a response. */
-import type { ErrorCode, ErrorValue } from '../../base/errors/errors.js';
-import { Histogram, type HistogramCounts } from '../metrics/histogram.js';
-import { performance } from '../../base/time/real-time.js';
+import type { ErrorCode, ErrorValue } from '../../base/errors/errors.ts';
+import { Histogram, type HistogramCounts } from '../metrics/histogram.ts';
+import { performance } from '../../base/time/real-time.ts';
 
 /** Counts the calls of all stores in this process. */
 export interface ClientMetrics {

@@ -2,8 +2,8 @@
  * Finds out whether the calls that wait in an overload are as slow as those that have caused it. Slow calls are often
  * followed by cheap ones, which must not be ended, or trickle through the window, for a cost that is not theirs.
  */
-import type { CallKind } from '../state-machine/handler-times.js';
-import type { LoadSample } from './ticket.js';
+import type { CallKind } from '../state-machine/handler-times.ts';
+import type { LoadSample } from './ticket.ts';
 
 /** So many calls are kept in flight behind the backlog. A single slow one would be left out of the mean. */
 const PROBE_CALLS = 2;

@@ -1,7 +1,7 @@
 /** The router of a user's state machine. It has no controller or subscriptions, and its results arrive whole. */
-import { AssertionError } from '../../base/errors/assert.js';
-import type { RouterExtension } from './router-extension.js';
-import { Router, type RouterOptions } from './router.js';
+import { AssertionError } from '../../base/errors/assert.ts';
+import type { RouterExtension } from './router-extension.ts';
+import { Router, type RouterOptions } from './router.ts';
 
 function unexpected(): never {
   throw new AssertionError("a user's state machine sends only whole results");

@@ -1,12 +1,12 @@
 /** Tells the user of an overload: in the errors of its calls, and in a process warning. */
-import { ADVICE } from '../../base/errors/advice.js';
-import { printable } from '../../base/text/printable.js';
-import { counted } from '../../base/text/words.js';
-import type { Clock } from '../../base/time/clock.js';
-import type { CallKind } from '../state-machine/handler-times.js';
-import type { Interruption } from './call.js';
-import { clientLimits } from './limits.js';
-import type { Overload } from './load-gate.js';
+import { ADVICE } from '../../base/errors/advice.ts';
+import { printable } from '../../base/text/printable.ts';
+import { counted } from '../../base/text/words.ts';
+import type { Clock } from '../../base/time/clock.ts';
+import type { CallKind } from '../state-machine/handler-times.ts';
+import type { Interruption } from './call.ts';
+import { clientLimits } from './limits.ts';
+import type { Overload } from './load-gate.ts';
 
 const WARNING_INTERVAL_MS = 60_000;
 /** Less work than this is no backlog: an abort also begins an overload behind a few fast calls, or one slow call. */

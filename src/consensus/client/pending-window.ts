@@ -3,7 +3,7 @@
  * old table behind each time it removes deleted entries. Such a table keeps its former content from being collected
  * with the young objects, which took a quarter of a busy host's time.
  */
-import { assert } from '../../base/errors/assert.js';
+import { assert } from '../../base/errors/assert.ts';
 
 const FIRST_LENGTH = 16;
 

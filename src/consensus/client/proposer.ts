@@ -4,15 +4,15 @@
  */
 import { isUint8Array } from 'node:util/types';
 import { crc32 } from 'node:zlib';
-import { AssertionError } from '../../base/errors/assert.js';
-import { invalid } from '../../base/errors/errors.js';
-import { tooLarge } from './outcomes.js';
-import type { ResultForm } from './call.js';
-import { clientLimits } from './limits.js';
-import { readCallArguments, unreadable, type CallArguments, type CallOptions, type ReadOptions } from './options.js';
-import { UNCOUNTED } from './uncounted.js';
-import type { Router } from './router.js';
-import type { Writer } from './write.js';
+import { AssertionError } from '../../base/errors/assert.ts';
+import { invalid } from '../../base/errors/errors.ts';
+import { tooLarge } from './outcomes.ts';
+import type { ResultForm } from './call.ts';
+import { clientLimits } from './limits.ts';
+import { readCallArguments, unreadable, type CallArguments, type CallOptions, type ReadOptions } from './options.ts';
+import { UNCOUNTED } from './uncounted.ts';
+import type { Router } from './router.ts';
+import type { Writer } from './write.ts';
 
 export interface NodeOption {
   /**

@@ -1,8 +1,8 @@
 /** Reads the options for starting anything. All functions throw `InvalidArgument`. */
-import { MAX_DELAY_MS } from '../../base/time/clock.js';
-import { invalid } from '../../base/errors/errors.js';
-import { clientLimits } from './limits.js';
-import type { HostLogger, LogLevel, LogSink } from '../../runtime/logger.js';
+import { MAX_DELAY_MS } from '../../base/time/clock.ts';
+import { invalid } from '../../base/errors/errors.ts';
+import { clientLimits } from './limits.ts';
+import type { HostLogger, LogLevel, LogSink } from '../../runtime/logger.ts';
 
 export { MAX_DELAY_MS };
 export const MAX_ENTRIES = 1_000_000_000;

@@ -1,6 +1,6 @@
 /** One call's place in a `Backlog`, and at a `LoadGate`. */
-import type { HandlerTimes, HandlerTotals } from '../state-machine/handler-times.js';
-import type { Call, TimedCall } from './call.js';
+import type { HandlerTimes, HandlerTotals } from '../state-machine/handler-times.ts';
+import type { Call, TimedCall } from './call.ts';
 
 /** A replica's totals at one moment. */
 export interface LoadSample extends HandlerTotals {

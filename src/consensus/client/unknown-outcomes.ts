@@ -2,13 +2,13 @@
  * The request ids that this process has reported with `OutcomeUnknown`, and that no response has answered since. The
  * failure of a retry must not promise that such a write has had no effect.
  */
-import { ADVICE } from '../../base/errors/advice.js';
-import { ClusterError, toClusterError, type ErrorValue } from '../../base/errors/errors.js';
-import { randomUuid } from '../../base/random/random-uuid.js';
-import { asSentence } from '../../base/text/words.js';
-import { setImmediate } from '../../base/time/real-time.js';
-import type { Caller } from './call-sites.js';
-import { clientLimits } from './limits.js';
+import { ADVICE } from '../../base/errors/advice.ts';
+import { ClusterError, toClusterError, type ErrorValue } from '../../base/errors/errors.ts';
+import { randomUuid } from '../../base/random/random-uuid.ts';
+import { asSentence } from '../../base/text/words.ts';
+import { setImmediate } from '../../base/time/real-time.ts';
+import type { Caller } from './call-sites.ts';
+import { clientLimits } from './limits.ts';
 
 const EARLIER_ATTEMPT = 'An earlier attempt with this request id may have taken effect.';
 

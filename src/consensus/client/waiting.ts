@@ -2,15 +2,15 @@
  * Waits for a condition on the host, with a deadline and a signal. The condition is checked after each announced
  * change, and every few milliseconds, since not all changes are announced.
  */
-import { readCallArguments, unreadable, type Wait } from './options.js';
-import { MAX_DELAY_MS } from './start-options.js';
-import { Allowance } from '../../base/time/allowance.js';
-import { ADVICE } from '../../base/errors/advice.js';
-import { ClusterError, type ErrorCode } from '../../base/errors/errors.js';
-import { throwAtCaller } from '../../base/errors/user-frames.js';
-import { REAL_CLOCK, type Clock } from '../../base/time/clock.js';
-import { clearTimeout, performance, setTimeout } from '../../base/time/real-time.js';
-import { asSentence } from '../../base/text/words.js';
+import { readCallArguments, unreadable, type Wait } from './options.ts';
+import { MAX_DELAY_MS } from './start-options.ts';
+import { Allowance } from '../../base/time/allowance.ts';
+import { ADVICE } from '../../base/errors/advice.ts';
+import { ClusterError, type ErrorCode } from '../../base/errors/errors.ts';
+import { throwAtCaller } from '../../base/errors/user-frames.ts';
+import { REAL_CLOCK, type Clock } from '../../base/time/clock.ts';
+import { clearTimeout, performance, setTimeout } from '../../base/time/real-time.ts';
+import { asSentence } from '../../base/text/words.ts';
 
 const POLL_INTERVAL_MS = 10;
 

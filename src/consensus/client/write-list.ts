@@ -1,5 +1,5 @@
 /** All unanswered writes in call order, with a cursor at the first one not yet sent to the current target. */
-import type { Write } from './write.js';
+import type { Write } from './write.ts';
 
 export class WriteList {
   operations = 0;

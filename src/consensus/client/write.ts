@@ -1,9 +1,9 @@
 /** One pending write: its payload, sealed once, and its place among all unanswered writes. */
-import type { Ticket } from './ticket.js';
-import type { ResultForm, Call, Interruption, TimedCall } from './call.js';
-import { Caller } from './call-sites.js';
-import type { Batch } from './send-window.js';
-import type { StoreSession } from './store-session.js';
+import type { Ticket } from './ticket.ts';
+import type { ResultForm, Call, Interruption, TimedCall } from './call.ts';
+import { Caller } from './call-sites.ts';
+import type { Batch } from './send-window.ts';
+import type { StoreSession } from './store-session.ts';
 
 /** A command in the form that the state machine receives. */
 export interface EncodedCommand {

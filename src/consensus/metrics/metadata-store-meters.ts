@@ -1,6 +1,6 @@
 /** The counters of one metadata store's thread. They are reported on request only. */
-import { Histogram, type HistogramCounts } from './histogram.js';
-import { ThreadMeter, type ThreadUsage } from './thread-meter.js';
+import { Histogram, type HistogramCounts } from './histogram.ts';
+import { ThreadMeter, type ThreadUsage } from './thread-meter.ts';
 
 export interface MetadataStoreMetrics {
   readonly appliedIndex: number;

@@ -1,8 +1,8 @@
 /** The counters of one Raft node's thread. They are reported on request only. */
-import type { Leadership, Persist, Role } from '../raft/messages.js';
-import type { RaftStatus } from '../raft/status.js';
-import { Histogram, type HistogramCounts } from './histogram.js';
-import { ThreadMeter, type ThreadUsage } from './thread-meter.js';
+import type { Leadership, Persist, Role } from '../raft/messages.ts';
+import type { RaftStatus } from '../raft/status.ts';
+import { Histogram, type HistogramCounts } from './histogram.ts';
+import { ThreadMeter, type ThreadUsage } from './thread-meter.ts';
 
 export interface RaftNodeMetrics {
   readonly role: Role;

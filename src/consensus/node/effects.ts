@@ -1,7 +1,7 @@
 /** What a `RaftNode` asks of its driver, which is the actor or the simulator. Types only. */
-import type { TimerName } from '../raft/messages.js';
-import type { TurnEffect } from '../raft/turn.js';
-import type { NodeToHost, StoreInput } from '../ports/messages.js';
+import type { TimerName } from '../raft/messages.ts';
+import type { TurnEffect } from '../raft/turn.ts';
+import type { NodeToHost, StoreInput } from '../ports/messages.ts';
 
 /** The timers that limit how long the node's policies delay something. */
 export type PolicyTimer = 'heldMessages' | 'deferredProposals' | 'collectedCommits';

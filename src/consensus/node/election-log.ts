@@ -1,10 +1,10 @@
 /** The `debug` lines about elections. The core decides, and its state shows the decision and the reason. */
-import { sameMember } from '../raft/configuration.js';
-import { isUpToDate, isWithinLease } from '../raft/elections.js';
-import type { Input, VoteRequest } from '../raft/messages.js';
-import type { RaftState } from '../raft/state.js';
-import { step } from '../raft/step.js';
-import type { Log } from './effects.js';
+import { sameMember } from '../raft/configuration.ts';
+import { isUpToDate, isWithinLease } from '../raft/elections.ts';
+import type { Input, VoteRequest } from '../raft/messages.ts';
+import type { RaftState } from '../raft/state.ts';
+import { step } from '../raft/step.ts';
+import type { Log } from './effects.ts';
 
 /** Steps the core, and logs the vote that it has cast or the election that it has started. */
 export function stepAndLogElection(state: RaftState, input: Input, log: Log): void {

@@ -1,9 +1,9 @@
 /** The hashes by which applied entries are compared: between Raft nodes, between processes on etcd, and in a replay. */
-import { lastIndexOf, payloadAt, type EntryRun } from '../raft/entries.js';
-import { openEnvelope, type Result } from '../state-machine/envelope.js';
-import type { ResultDifference } from '../state-machine/result-difference.js';
-import { hashResult } from '../state-machine/result-hash.js';
-import type { DefinedMachine } from '../state-machine/state-machine.js';
+import { lastIndexOf, payloadAt, type EntryRun } from '../raft/entries.ts';
+import { openEnvelope, type Result } from '../state-machine/envelope.ts';
+import type { ResultDifference } from '../state-machine/result-difference.ts';
+import { hashResult } from '../state-machine/result-hash.ts';
+import type { DefinedMachine } from '../state-machine/state-machine.ts';
 
 export interface HashedEntry extends Pick<Result, 'index' | 'session' | 'sequence'> {
   /** Of the result and the writes. Data folders and etcd store it, so its formula must never change. */

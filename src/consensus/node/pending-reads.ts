@@ -2,11 +2,11 @@
  * The linearizable reads that a Raft node has received, until it passes them to its store or refuses them. The core
  * confirms each batch as one read. A leader then holds it until its deferred proposals are committed.
  */
-import type { ReadBatch } from '../engine.js';
-import type { ReadResponse } from '../raft/messages.js';
-import type { RaftState } from '../raft/state.js';
-import { assert, must } from '../../base/errors/assert.js';
-import type { ClientId } from './effects.js';
+import type { ReadBatch } from '../engine.ts';
+import type { ReadResponse } from '../raft/messages.ts';
+import type { RaftState } from '../raft/state.ts';
+import { assert, must } from '../../base/errors/assert.ts';
+import type { ClientId } from './effects.ts';
 
 /**
  * Each instance of a node has its own range of read ids. The leader may respond to a ReadIndex request after the

@@ -1,6 +1,6 @@
 /** The settings of the four policies by which a Raft node saves wake-ups and syncs. Only the simulator varies them. */
-import { FOLLOWER_QUIESCES_AFTER } from '../raft/quiescence.js';
-import { LinkLimits } from '../transport/limits.js';
+import { FOLLOWER_QUIESCES_AFTER } from '../raft/quiescence.ts';
+import { LinkLimits } from '../transport/limits.ts';
 
 export interface NodePolicies {
   /** A follower quiesces after this many idle heartbeats, and a leader after twice as many. Infinity: never. */

@@ -2,8 +2,8 @@
  * Finds where the replay of a starting node ends. It replays its own log, and the entries that it had missed: those of
  * the terms before that of its first leader.
  */
-import { lastIndexOf, type EntryRun } from '../raft/entries.js';
-import { lastLogIndex, termAt, type RaftLog } from '../raft/log.js';
+import { lastIndexOf, type EntryRun } from '../raft/entries.ts';
+import { lastLogIndex, termAt, type RaftLog } from '../raft/log.ts';
 
 export class ReplayEnd {
   /** The last replayed entry. Infinity until a later one is committed. */

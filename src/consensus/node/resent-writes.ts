@@ -2,8 +2,8 @@
  * After a change of leader, the host resends its unanswered writes, so each can be in the log twice. The duplicate
  * comes after the replica's whole backlog. To save that wait, the new leader returns the result of the original entry.
  */
-import type { Result, WriteIdentity } from '../state-machine/envelope.js';
-import type { ReplicatedState } from '../state-machine/exactly-once.js';
+import type { Result, WriteIdentity } from '../state-machine/envelope.ts';
+import type { ReplicatedState } from '../state-machine/exactly-once.ts';
 
 export class ResentWrites {
   readonly #state: Pick<ReplicatedState, 'keptResult'>;

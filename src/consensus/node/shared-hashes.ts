@@ -2,7 +2,7 @@
  * The hashes of a Raft cluster's acknowledged entries, in a ring buffer that all its stores share. A thread may end
  * between any two instructions, so there is no lock: a slot is one 64-bit word, with the hash and the lap's number.
  */
-import type { HashedEntry } from './hashed-entries.js';
+import type { HashedEntry } from './hashed-entries.ts';
 
 /** The number of recent log indexes whose hashes are kept. */
 export const KEPT_HASHES = 2 ** 17;

@@ -2,14 +2,14 @@
  * The states that a store has captured for the host, to compare or to save them. The host fetches one slice at a time,
  * so writes continue in between.
  */
-import { lastIndexOf, splitRuns, type EntryRun } from '../raft/entries.js';
-import type { SnapshotDescription } from '../raft/messages.js';
-import { AgreedIndex } from '../state-machine/agreed-index.js';
-import { digestInSlices } from '../state-machine/digest.js';
-import type { ReplicatedState } from '../state-machine/exactly-once.js';
-import type { CapturedState, HostedStateMachine } from '../state-machine/state-machine.js';
-import { must } from '../../base/errors/assert.js';
-import type { CaptureControl, CaptureForm, CaptureProgress } from '../ports/messages.js';
+import { lastIndexOf, splitRuns, type EntryRun } from '../raft/entries.ts';
+import type { SnapshotDescription } from '../raft/messages.ts';
+import { AgreedIndex } from '../state-machine/agreed-index.ts';
+import { digestInSlices } from '../state-machine/digest.ts';
+import type { ReplicatedState } from '../state-machine/exactly-once.ts';
+import type { CapturedState, HostedStateMachine } from '../state-machine/state-machine.ts';
+import { must } from '../../base/errors/assert.ts';
+import type { CaptureControl, CaptureForm, CaptureProgress } from '../ports/messages.ts';
 
 export class StateCaptures implements CaptureControl {
   readonly #state: Pick<ReplicatedState, 'appliedIndex' | 'capture'>;

@@ -1,7 +1,7 @@
 /** What a `NodeStore` needs from its driver, which is the actor or the simulator. Types only. */
-import type { StoreToEngine, StoreToSharedLog } from '../engine.js';
-import type { Log } from './effects.js';
-import type { Warn } from '../state-machine/state-machine.js';
+import type { StoreToEngine, StoreToSharedLog } from '../engine.ts';
+import type { Log } from './effects.ts';
+import type { Warn } from '../state-machine/state-machine.ts';
 
 export type SnapshotTimer = 'snapshotSlice' | 'snapshotPacer';
 export type StoreTimer = 'controller' | 'lateHashes' | SnapshotTimer;

@@ -2,13 +2,13 @@
  * The `trace` lines that follow a write through a node and its store: one line for each write at each stage. A tracer
  * exists only at that log level, since it opens every envelope.
  */
-import { payloadAt, EntryKind, type EntryRun, type PackedPayloads } from '../raft/entries.js';
-import { lastLogIndex } from '../raft/log.js';
-import type { RaftMessage } from '../raft/messages.js';
-import type { RaftState } from '../raft/state.js';
-import { openEnvelope, type Result } from '../state-machine/envelope.js';
-import { uuidOfSession } from '../state-machine/request-id.js';
-import type { Log, LogFields } from './effects.js';
+import { payloadAt, EntryKind, type EntryRun, type PackedPayloads } from '../raft/entries.ts';
+import { lastLogIndex } from '../raft/log.ts';
+import type { RaftMessage } from '../raft/messages.ts';
+import type { RaftState } from '../raft/state.ts';
+import { openEnvelope, type Result } from '../state-machine/envelope.ts';
+import { uuidOfSession } from '../state-machine/request-id.ts';
+import type { Log, LogFields } from './effects.ts';
 
 export class WriteTracer {
   readonly #log: Log;

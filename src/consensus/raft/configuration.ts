@@ -3,10 +3,10 @@
  * history. A configuration takes effect when its entry is appended, and the previous one returns if that entry is
  * truncated (thesis 4.1). `membership.ts` decides which changes are allowed.
  */
-import { assert, must } from '../../base/errors/assert.js';
-import { EntryKind, endsOf, packPayloads, payloadAt, type EntryRun, type PackedPayloads } from './entries.js';
-import type { Configuration, Member } from './messages.js';
-import { readConfiguration } from './well-formed.js';
+import { assert, must } from '../../base/errors/assert.ts';
+import { EntryKind, endsOf, packPayloads, payloadAt, type EntryRun, type PackedPayloads } from './entries.ts';
+import type { Configuration, Member } from './messages.ts';
+import { readConfiguration } from './well-formed.ts';
 
 /** A configuration and the entry (or snapshot) that brought it. */
 export interface PlacedConfiguration {

@@ -1,6 +1,6 @@
 /** Copies single entries out of the log, for inspection. */
-import { payloadAt } from './entries.js';
-import { firstLogIndex, lastLogIndex, sliceLog, type LogPosition, type RaftLog } from './log.js';
+import { payloadAt } from './entries.ts';
+import { firstLogIndex, lastLogIndex, sliceLog, type LogPosition, type RaftLog } from './log.ts';
 
 export interface CopiedEntry extends LogPosition {
   readonly payload: Uint8Array;

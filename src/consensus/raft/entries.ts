@@ -7,7 +7,7 @@
  * payloads. The first byte of a payload is its kind. Indexes and terms start at 1. Index 0 with term 0 stands for the
  * empty log.
  */
-import { assert, must } from '../../base/errors/assert.js';
+import { assert, must } from '../../base/errors/assert.ts';
 
 /** First byte of an entry's payload. */
 export const EntryKind = { noOp: 0, configuration: 1, application: 2 } as const;

@@ -2,16 +2,16 @@
  * How a follower handles its leader's messages (paper 5.3): check that the logs match, append, commit, acknowledge.
  * `step.ts` has compared the terms, so every message here comes from the leader of the current term.
  */
-import { assert, must } from '../../base/errors/assert.js';
-import { ClusterError } from '../../base/errors/errors.js';
-import { lastIndexOf, payloadBytes, sliceRun, type EntryRun } from './entries.js';
-import { commitTo, appendToLog, truncateOwnLog } from './log-writing.js';
-import { firstConflict, lastLogIndex, lastPositionNotAbove, termAt } from './log.js';
-import type { AppendEntries, AppendResponse, Heartbeat, Member } from './messages.js';
-import { send, sendAcknowledgement, startTimer } from './outputs.js';
-import { resendReadIndexRequests } from './read-index.js';
-import { becomeFollower, endElectionSoon } from './elections.js';
-import type { RaftState } from './state.js';
+import { assert, must } from '../../base/errors/assert.ts';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { lastIndexOf, payloadBytes, sliceRun, type EntryRun } from './entries.ts';
+import { commitTo, appendToLog, truncateOwnLog } from './log-writing.ts';
+import { firstConflict, lastLogIndex, lastPositionNotAbove, termAt } from './log.ts';
+import type { AppendEntries, AppendResponse, Heartbeat, Member } from './messages.ts';
+import { send, sendAcknowledgement, startTimer } from './outputs.ts';
+import { resendReadIndexRequests } from './read-index.ts';
+import { becomeFollower, endElectionSoon } from './elections.ts';
+import type { RaftState } from './state.ts';
 
 /** Restarts the election time-out. Only this, a granted vote and a new campaign do so. */
 export function onLeaderMessage(state: RaftState, leader: Member): void {

@@ -1,19 +1,19 @@
 /** The leader (paper 5.3, 5.4.2; thesis 6.2, 6.4, 3.10): its log, its timers, and the work that it does once a turn. */
-import { assert } from '../../base/errors/assert.js';
-import type { PackedPayloads } from './entries.js';
-import { abortTransfer, driveTransfer, orderElection, becomeFollower } from './elections.js';
-import { appendToLog, commitTo } from './log-writing.js';
-import { lastLogIndex, termAt } from './log.js';
-import { completeChange } from './membership.js';
-import { latestConfiguration, sameMember, quorumIndex } from './configuration.js';
-import type { HeartbeatResponse } from './messages.js';
-import { startTimer } from './outputs.js';
-import { isQuorum, isVoter } from './peers.js';
-import { startProbe, type Progress } from './progress.js';
-import { driveReadRounds } from './read-index.js';
-import { replicate, sendAgainAfterLoss, sendHeartbeat } from './replication.js';
-import type { RaftState } from './state.js';
-import { isWellPacked } from './well-formed.js';
+import { assert } from '../../base/errors/assert.ts';
+import type { PackedPayloads } from './entries.ts';
+import { abortTransfer, driveTransfer, orderElection, becomeFollower } from './elections.ts';
+import { appendToLog, commitTo } from './log-writing.ts';
+import { lastLogIndex, termAt } from './log.ts';
+import { completeChange } from './membership.ts';
+import { latestConfiguration, sameMember, quorumIndex } from './configuration.ts';
+import type { HeartbeatResponse } from './messages.ts';
+import { startTimer } from './outputs.ts';
+import { isQuorum, isVoter } from './peers.ts';
+import { startProbe, type Progress } from './progress.ts';
+import { driveReadRounds } from './read-index.ts';
+import { replicate, sendAgainAfterLoss, sendHeartbeat } from './replication.ts';
+import type { RaftState } from './state.ts';
+import { isWellPacked } from './well-formed.ts';
 
 /**
  * Drops payloads that name a closed admission, or that are malformed. The sender learns that its admission closed, so

@@ -2,8 +2,8 @@
  * The log in memory: runs of packed entries after a base entry whose term is known (paper 5.3, 7). Entries are never
  * separate objects. This file knows nothing of commits or stable storage.
  */
-import { assert, must } from '../../base/errors/assert.js';
-import { entriesWithin, lastIndexOf, payloadBytes, sliceRun, type EntryRun } from './entries.js';
+import { assert, must } from '../../base/errors/assert.ts';
+import { entriesWithin, lastIndexOf, payloadBytes, sliceRun, type EntryRun } from './entries.ts';
 
 export interface RaftLog {
   /** The entry just before the first one in memory. Index 0 with term 0 is the empty log. */

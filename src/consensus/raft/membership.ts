@@ -3,7 +3,7 @@
  * current term (the bug found in 2015), once the previous configuration is committed, and if the remaining voters can
  * still form a quorum.
  */
-import { unreachable } from '../../base/errors/assert.js';
+import { unreachable } from '../../base/errors/assert.ts';
 import {
   includesMember,
   latestConfiguration,
@@ -11,15 +11,15 @@ import {
   sameMember,
   withoutMember,
   majorityOf,
-} from './configuration.js';
-import { appendToLog } from './log-writing.js';
-import { lastLogIndex } from './log.js';
-import type { Configuration, Member, MembershipChange, RefusalReason } from './messages.js';
-import { answerRequest } from './outputs.js';
-import { currentConfiguration, findPeer } from './peers.js';
-import { isReachable } from './progress.js';
-import { hasCommittedInTerm } from './read-index.js';
-import type { RaftState } from './state.js';
+} from './configuration.ts';
+import { appendToLog } from './log-writing.ts';
+import { lastLogIndex } from './log.ts';
+import type { Configuration, Member, MembershipChange, RefusalReason } from './messages.ts';
+import { answerRequest } from './outputs.ts';
+import { currentConfiguration, findPeer } from './peers.ts';
+import { isReachable } from './progress.ts';
+import { hasCommittedInTerm } from './read-index.ts';
+import type { RaftState } from './state.ts';
 
 export function changeMembership(state: RaftState, id: number, change: MembershipChange): void {
   const outcome = state.role === 'leader' ? nextConfiguration(state, change) : 'notLeader';

@@ -2,7 +2,7 @@
  * The types of the consensus core: members, messages between nodes, and the inputs and outputs of one node. Messages
  * are Raft's (paper figure 2, thesis 3, 4, 6.4, 9.6). A voter is a pair of node id and incarnation, as in KIP-853.
  */
-import type { EntryRun, PackedPayloads } from './entries.js';
+import type { EntryRun, PackedPayloads } from './entries.ts';
 
 // ------------------------------------------------------------ members
 

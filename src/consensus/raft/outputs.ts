@@ -1,7 +1,7 @@
 /** Collects what the core's parts ask of the shell. `turn.ts` hands it over at the end of a turn. */
-import { sameMember } from './configuration.js';
-import type { RaftMessage, TimerName, RefusalReason } from './messages.js';
-import type { RaftState } from './state.js';
+import { sameMember } from './configuration.ts';
+import type { RaftMessage, TimerName, RefusalReason } from './messages.ts';
+import type { RaftState } from './state.ts';
 
 export function send(state: RaftState, message: RaftMessage): void {
   state.outputs.messages.push(message);

@@ -1,8 +1,8 @@
 /** The other members, as the configuration in force names them. */
-import { includesMember, latestConfiguration, sameMember, majorityOf } from './configuration.js';
-import type { Configuration, Member } from './messages.js';
-import type { Progress } from './progress.js';
-import type { RaftState } from './state.js';
+import { includesMember, latestConfiguration, sameMember, majorityOf } from './configuration.ts';
+import type { Configuration, Member } from './messages.ts';
+import type { Progress } from './progress.ts';
+import type { RaftState } from './state.ts';
 
 export function currentConfiguration(state: RaftState): Configuration {
   return latestConfiguration(state.configurations).configuration;

@@ -3,8 +3,8 @@
  * states probe, replicate and snapshot limit what is in flight (paper 5.3, thesis 10.2.1). `replication.ts` decides
  * what to send.
  */
-import { includesMember, sameMember, withoutMember } from './configuration.js';
-import type { Configuration, Member, SnapshotDescription } from './messages.js';
+import { includesMember, sameMember, withoutMember } from './configuration.ts';
+import type { Configuration, Member, SnapshotDescription } from './messages.ts';
 
 /** One AppendEntries with entries that has not been acknowledged. */
 export interface Inflight {

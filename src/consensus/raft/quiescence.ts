@@ -3,10 +3,10 @@
  * agree on that without a dedicated message: followers wait longer for their leader after some idle heartbeats, and the
  * leader slows down only after twice as many.
  */
-import type { Random } from '../../base/random/random.js';
-import { sameMember } from './configuration.js';
-import type { Input, Member, RaftMessage, TimerCommand, TimerName } from './messages.js';
-import { timerDelayMs, type TimerDurations } from './timers.js';
+import type { Random } from '../../base/random/random.ts';
+import { sameMember } from './configuration.ts';
+import type { Input, Member, RaftMessage, TimerCommand, TimerName } from './messages.ts';
+import { timerDelayMs, type TimerDurations } from './timers.ts';
 
 const QUIESCED: TimerDurations = { electionTimeoutMs: 2_400, heartbeatIntervalMs: 800 };
 export const FOLLOWER_QUIESCES_AFTER = 10;

@@ -4,14 +4,14 @@
  * read may be answered from the state at that index. Rounds are numbered in ascending order within a term. Followers
  * ask the leader. There are no leases, and no clock is used.
  */
-import { must } from '../../base/errors/assert.js';
-import { sameMember } from './configuration.js';
-import { termAt } from './log.js';
-import type { ReadIndexRequest, ReadIndexResponse } from './messages.js';
-import { send } from './outputs.js';
-import { isQuorum } from './peers.js';
-import { sendHeartbeat } from './replication.js';
-import type { RaftState, WaitingRead } from './state.js';
+import { must } from '../../base/errors/assert.ts';
+import { sameMember } from './configuration.ts';
+import { termAt } from './log.ts';
+import type { ReadIndexRequest, ReadIndexResponse } from './messages.ts';
+import { send } from './outputs.ts';
+import { isQuorum } from './peers.ts';
+import { sendHeartbeat } from './replication.ts';
+import type { RaftState, WaitingRead } from './state.ts';
 
 /**
  * A follower resends an unanswered ReadIndex request after this many heartbeats, since the read's own round and its

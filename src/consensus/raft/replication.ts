@@ -4,14 +4,14 @@
  * The commit index travels with the next entries or heartbeat, since a message of its own would double the messages of
  * a single write.
  */
-import { lastIndexOf, payloadBytes } from './entries.js';
-import { lastLogIndex, lastPositionNotAbove, sliceLog, termAt } from './log.js';
-import type { AppendResponse } from './messages.js';
-import { send } from './outputs.js';
-import { isFreshRefusal, noteMatch, noteSent, startProbe, startSnapshot, type Progress } from './progress.js';
-import { assert } from '../../base/errors/assert.js';
-import { pollTransfer } from './snapshots.js';
-import type { RaftState } from './state.js';
+import { lastIndexOf, payloadBytes } from './entries.ts';
+import { lastLogIndex, lastPositionNotAbove, sliceLog, termAt } from './log.ts';
+import type { AppendResponse } from './messages.ts';
+import { send } from './outputs.ts';
+import { isFreshRefusal, noteMatch, noteSent, startProbe, startSnapshot, type Progress } from './progress.ts';
+import { assert } from '../../base/errors/assert.ts';
+import { pollTransfer } from './snapshots.ts';
+import type { RaftState } from './state.ts';
 
 export function replicate(state: RaftState, peer: Progress): void {
   if (!peer.connected || peer.state === 'snapshot') return;

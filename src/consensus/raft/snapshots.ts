@@ -2,16 +2,16 @@
  * Snapshots in place of log entries (paper 7): a node's own snapshot, after which it compacts its log, and the transfer
  * from a leader to a member whose next entry is compacted. Neither the term nor the commit index ever falls.
  */
-import { assert } from '../../base/errors/assert.js';
-import { configurationAt, sameMember, type PlacedConfiguration } from './configuration.js';
-import { payloadBytes } from './entries.js';
-import { commitTo, refreshPeers, voidPersisted } from './log-writing.js';
-import { compactLog, createLog, termAt } from './log.js';
-import type { Input, InstallSnapshot, InstallSnapshotResponse, Member, SnapshotDescription } from './messages.js';
-import { send } from './outputs.js';
-import { findPeer } from './peers.js';
-import { isReachable, noteMatch, startSnapshot, type Progress, type SnapshotTransfer } from './progress.js';
-import type { RaftState, ReceivingSnapshot } from './state.js';
+import { assert } from '../../base/errors/assert.ts';
+import { configurationAt, sameMember, type PlacedConfiguration } from './configuration.ts';
+import { payloadBytes } from './entries.ts';
+import { commitTo, refreshPeers, voidPersisted } from './log-writing.ts';
+import { compactLog, createLog, termAt } from './log.ts';
+import type { Input, InstallSnapshot, InstallSnapshotResponse, Member, SnapshotDescription } from './messages.ts';
+import { send } from './outputs.ts';
+import { findPeer } from './peers.ts';
+import { isReachable, noteMatch, startSnapshot, type Progress, type SnapshotTransfer } from './progress.ts';
+import type { RaftState, ReceivingSnapshot } from './state.ts';
 
 // ------------------------------------------------------------ own snapshots and log compaction
 

@@ -2,10 +2,10 @@
  * The whole state of one node's consensus core as plain data, and how it is built from stored data. The functions in
  * this folder change it in place. The exploration copies and hashes it.
  */
-import { assert } from '../../base/errors/assert.js';
-import { configurationsIn, latestConfiguration, type PlacedConfiguration } from './configuration.js';
-import type { EntryRun } from './entries.js';
-import { appendRun, createLog, lastLogIndex, termAt, type LogPosition, type RaftLog } from './log.js';
+import { assert } from '../../base/errors/assert.ts';
+import { configurationsIn, latestConfiguration, type PlacedConfiguration } from './configuration.ts';
+import type { EntryRun } from './entries.ts';
+import { appendRun, createLog, lastLogIndex, termAt, type LogPosition, type RaftLog } from './log.ts';
 import type {
   Configuration,
   Leadership,
@@ -18,9 +18,9 @@ import type {
   SnapshotRead,
   SnapshotWrite,
   TimerCommand,
-} from './messages.js';
-import type { RaftLimits } from './limits.js';
-import { progressOfMembers, type Progress } from './progress.js';
+} from './messages.ts';
+import type { RaftLimits } from './limits.ts';
+import { progressOfMembers, type Progress } from './progress.ts';
 
 /** What is on stable storage, what is being written there, and what must follow. */
 export interface Persistence {

@@ -1,10 +1,10 @@
 /** The status that a node reports. */
-import { firstLogIndex, lastLogIndex, lastLogTerm } from './log.js';
-import type { Configuration, Member, Leadership } from './messages.js';
-import { currentConfiguration, isVoter } from './peers.js';
-import { isReachable } from './progress.js';
-import type { RaftState } from './state.js';
-import { leadershipOf } from './turn.js';
+import { firstLogIndex, lastLogIndex, lastLogTerm } from './log.ts';
+import type { Configuration, Member, Leadership } from './messages.ts';
+import { currentConfiguration, isVoter } from './peers.ts';
+import { isReachable } from './progress.ts';
+import type { RaftState } from './state.ts';
+import { leadershipOf } from './turn.ts';
 
 export interface FollowerStatus {
   readonly member: Member;

@@ -2,8 +2,8 @@
  * Applies one input to the state in place. What the input asks of the shell accumulates for the turn's `Ready`. Message
  * terms are compared only here (paper 5.1): the functions called from here see messages of the current term only.
  */
-import { assert, unreachable } from '../../base/errors/assert.js';
-import { sameMember } from './configuration.js';
+import { assert, unreachable } from '../../base/errors/assert.ts';
+import { sameMember } from './configuration.ts';
 import {
   abortTransfer,
   answerVote,
@@ -19,24 +19,24 @@ import {
   receiveVoteResponse,
   startElection,
   transferLeadership,
-} from './elections.js';
-import { respondToHeartbeat, onLeaderMessage, receiveAppend, receiveHeartbeat } from './follower.js';
-import { checkQuorumFired, heartbeatFired, peerDisconnected, propose, receiveHeartbeatResponse } from './leader.js';
-import { changeMembership } from './membership.js';
-import type { Input, Member, RaftMessage, TimerName } from './messages.js';
-import { findPeer, isVoter } from './peers.js';
-import { startProbe } from './progress.js';
-import { receiveRead, receiveReadIndexRequest, receiveReadIndexResponse } from './read-index.js';
-import { receiveAppendResponse } from './replication.js';
+} from './elections.ts';
+import { respondToHeartbeat, onLeaderMessage, receiveAppend, receiveHeartbeat } from './follower.ts';
+import { checkQuorumFired, heartbeatFired, peerDisconnected, propose, receiveHeartbeatResponse } from './leader.ts';
+import { changeMembership } from './membership.ts';
+import type { Input, Member, RaftMessage, TimerName } from './messages.ts';
+import { findPeer, isVoter } from './peers.ts';
+import { startProbe } from './progress.ts';
+import { receiveRead, receiveReadIndexRequest, receiveReadIndexResponse } from './read-index.ts';
+import { receiveAppendResponse } from './replication.ts';
 import {
   receiveInstallResponse,
   receiveInstallSnapshot,
   receiveSnapshotChunk,
   snapshotDurable,
   snapshotRestored,
-} from './snapshots.js';
-import type { RaftState } from './state.js';
-import { isWellFormedAppend } from './well-formed.js';
+} from './snapshots.ts';
+import type { RaftState } from './state.ts';
+import { isWellFormedAppend } from './well-formed.ts';
 
 export function step(state: RaftState, input: Input): void {
   switch (input.kind) {

@@ -3,9 +3,9 @@
  * Covers randomised election time-outs (Raft 5.2), check quorum (thesis 6.2), and the lease against disruption (thesis
  * 9.6).
  */
-import { unreachable } from '../../base/errors/assert.js';
-import { drawFraction, type Random } from '../../base/random/random.js';
-import type { TimerCommand } from './messages.js';
+import { unreachable } from '../../base/errors/assert.ts';
+import { drawFraction, type Random } from '../../base/random/random.ts';
+import type { TimerCommand } from './messages.ts';
 
 export interface TimerDurations {
   readonly electionTimeoutMs: number;

@@ -11,10 +11,10 @@
  * A driver completes each effect before it resumes. If it stops at one of them, the result is the same as after a
  * crash.
  */
-import { sameConfiguration, sameMember } from './configuration.js';
-import { payloadBytes, type EntryRun } from './entries.js';
-import { driveLeader } from './leader.js';
-import { lastLogIndex, sliceLog } from './log.js';
+import { sameConfiguration, sameMember } from './configuration.ts';
+import { payloadBytes, type EntryRun } from './entries.ts';
+import { driveLeader } from './leader.ts';
+import { lastLogIndex, sliceLog } from './log.ts';
 import type {
   Configuration,
   Input,
@@ -28,11 +28,11 @@ import type {
   SnapshotRead,
   SnapshotWrite,
   TimerCommand,
-} from './messages.js';
-import { currentConfiguration, isVoter } from './peers.js';
-import { requestReadIndex, hasCommittedInTerm } from './read-index.js';
-import type { RaftState } from './state.js';
-import { step } from './step.js';
+} from './messages.ts';
+import { currentConfiguration, isVoter } from './peers.ts';
+import { requestReadIndex, hasCommittedInTerm } from './read-index.ts';
+import type { RaftState } from './state.ts';
+import { step } from './step.ts';
 
 export type TurnEffect =
   | { readonly kind: 'send'; readonly messages: readonly RaftMessage[] }

@@ -3,11 +3,11 @@
  * arrival, so that later code never meets an entry that it cannot read. It does not check whether the data is true:
  * terms and log matching (paper 5.3) do that.
  */
-import { must } from '../../base/errors/assert.js';
-import { EntryKind, endsOf, lastIndexOf, payloadAt, payloadBytes, type EntryRun } from './entries.js';
-import type { PackedPayloads } from './entries.js';
-import type { LogPosition } from './log.js';
-import type { AppendEntries, Configuration, Member, SnapshotDescription } from './messages.js';
+import { must } from '../../base/errors/assert.ts';
+import { EntryKind, endsOf, lastIndexOf, payloadAt, payloadBytes, type EntryRun } from './entries.ts';
+import type { PackedPayloads } from './entries.ts';
+import type { LogPosition } from './log.ts';
+import type { AppendEntries, Configuration, Member, SnapshotDescription } from './messages.ts';
 
 const decoder = new TextDecoder();
 

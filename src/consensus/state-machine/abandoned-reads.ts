@@ -3,7 +3,7 @@
  * since a message would wait behind the reads themselves. The replica needs no clock for this, so it never skips a
  * read whose caller still waits, even while a debugger has stopped that caller's deadlines.
  */
-import type { ParkedRead } from '../engine.js';
+import type { ParkedRead } from '../engine.ts';
 
 /** At least the number of reads in flight to one replica. */
 const SLOTS = 2 ** 16;

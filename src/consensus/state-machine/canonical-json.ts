@@ -3,7 +3,7 @@
  * JSON.stringify puts first), no spaces, no -0. Equal values are equal bytes on every node. Large documents are written
  * and read in parts, since a string is limited to 512 MiB and the thread has other work in between.
  */
-import { assert } from '../../base/errors/assert.js';
+import { assert } from '../../base/errors/assert.ts';
 
 const SLICE_LENGTH = 1 << 16;
 

@@ -2,10 +2,10 @@
  * Holds a node's controller, which acts only while the node leads. Each proposal carries `admission`, the number of
  * the period in which the leader takes proposals. So none from an earlier leadership enters the log during a later one.
  */
-import { packPayloads, type PackedPayloads } from '../raft/entries.js';
-import type { Leadership } from '../raft/messages.js';
-import { sealRules, sealUnaddressed } from './envelope.js';
-import type { HostedController, Moment } from './hosted-controller.js';
+import { packPayloads, type PackedPayloads } from '../raft/entries.ts';
+import type { Leadership } from '../raft/messages.ts';
+import { sealRules, sealUnaddressed } from './envelope.ts';
+import type { HostedController, Moment } from './hosted-controller.ts';
 
 /** An input of the consensus core. */
 export interface ControllerProposal {

@@ -8,7 +8,7 @@
  * u64. Unaddressed commands and changes of rules have a shorter form: kind u8, flags u8, and then the command or the
  * version u32.
  */
-import { EntryKind } from '../raft/entries.js';
+import { EntryKind } from '../raft/entries.ts';
 
 const FLAG_REQUEST_ID = 1;
 const FLAG_OPEN_SESSION = 2;

@@ -3,8 +3,8 @@
  * A Map would leave an old table behind each time it removes deleted entries, which keeps the dropped outcomes from
  * being collected with the young objects.
  */
-import { must } from '../../base/errors/assert.js';
-import type { Outcome } from './outcome.js';
+import { must } from '../../base/errors/assert.ts';
+import type { Outcome } from './outcome.ts';
 
 /** Iterates in the order of the sequence numbers. */
 export type ReadonlyResults = Pick<KeptResults, 'size' | 'get'> & Iterable<[number, Outcome]>;

@@ -1,7 +1,7 @@
 /** Loads a user's own state machine from the module that creates it. */
-import { exportsOf } from '../../base/input/module-exports.js';
-import type { HostedStateMachine, StateMachine } from './state-machine.js';
-import { checkUserMachine, hostUserMachine } from './user-machine.js';
+import { exportsOf } from '../../base/input/module-exports.ts';
+import type { HostedStateMachine, StateMachine } from './state-machine.ts';
+import { checkUserMachine, hostUserMachine } from './user-machine.ts';
 
 /**
  * `loading`: the import of the module. Rejects with an `InvalidArgument` that names the module and has the original

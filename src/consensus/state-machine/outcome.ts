@@ -1,10 +1,10 @@
 /**
  * The remembered outcome of one command, stored by session and sequence, and by the user's request id if there is one.
  */
-import { assert } from '../../base/errors/assert.js';
-import { isIndexOrTerm } from '../raft/well-formed.js';
-import { canonicalJson } from './canonical-json.js';
-import { fromJson, toJson } from './plain-data.js';
+import { assert } from '../../base/errors/assert.ts';
+import { isIndexOrTerm } from '../raft/well-formed.ts';
+import { canonicalJson } from './canonical-json.ts';
+import { fromJson, toJson } from './plain-data.ts';
 
 const REFUSALS = ['forgotten', 'differentOperation', 'alreadyProcessed'] as const;
 

@@ -5,7 +5,7 @@
  * snapshot. Values nested deeper than every thread's stack allows are refused too.
  */
 import { isUint8Array } from 'node:util/types';
-import { assert } from '../../base/errors/assert.js';
+import { assert } from '../../base/errors/assert.ts';
 
 const TAG = '$';
 const MAX_DEPTH = 500;

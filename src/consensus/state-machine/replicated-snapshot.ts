@@ -8,15 +8,15 @@
  * Format 4 has two binary parts after the request ids: their times, and the digests of older ids. It is written only
  * once the log has ended the programs that read only format 3.
  */
-import { assert, must } from '../../base/errors/assert.js';
-import { isIndexOrTerm } from '../raft/well-formed.js';
-import { canonicalJson, encodeInSlices, NEWLINE, readLines } from './canonical-json.js';
-import { DIGEST_BYTES } from './request-digests.js';
-import type { CapturedRequestIds, StoredRequestIds } from './request-id-table.js';
-import { entryFromLine, requestIdLines } from './request-id-table.js';
-import { decodeMarks, encodeMarks } from './request-times.js';
-import type { SessionRecords } from './session-table.js';
-import { sessionsFromLines, sessionTexts } from './session-table.js';
+import { assert, must } from '../../base/errors/assert.ts';
+import { isIndexOrTerm } from '../raft/well-formed.ts';
+import { canonicalJson, encodeInSlices, NEWLINE, readLines } from './canonical-json.ts';
+import { DIGEST_BYTES } from './request-digests.ts';
+import type { CapturedRequestIds, StoredRequestIds } from './request-id-table.ts';
+import { entryFromLine, requestIdLines } from './request-id-table.ts';
+import { decodeMarks, encodeMarks } from './request-times.ts';
+import type { SessionRecords } from './session-table.ts';
+import { sessionsFromLines, sessionTexts } from './session-table.ts';
 
 const FORMAT = 3;
 const FORMAT_WITH_TIMES = 4;

@@ -3,7 +3,7 @@
  * callers' clocks, so it is replicated state. Those clocks may differ, and an envelope may have waited long. So the
  * latest time counts, and a clock that was set back is believed only once it has run for ten minutes.
  */
-import { assert, must } from '../../base/errors/assert.js';
+import { assert, must } from '../../base/errors/assert.ts';
 
 const WINDOW_SECONDS = 600;
 /** Little-endian: the time u32, and the number of ids u32. */

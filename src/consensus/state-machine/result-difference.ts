@@ -1,7 +1,7 @@
 /** An entry whose result or writes differ from the acknowledged ones, and the words for it. */
-import { ADVICE } from '../../base/errors/advice.js';
-import { invalid, type ClusterError, type ErrorValue } from '../../base/errors/errors.js';
-import { capitalized } from '../../base/text/words.js';
+import { ADVICE } from '../../base/errors/advice.ts';
+import { invalid, type ClusterError, type ErrorValue } from '../../base/errors/errors.ts';
+import { capitalized } from '../../base/text/words.ts';
 
 /** The first entry of a replica, or of a replay, whose result or writes differ from the acknowledged ones. */
 export interface ResultDifference {

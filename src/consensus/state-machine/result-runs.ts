@@ -2,8 +2,8 @@
  * Results on their way to the host. Results with consecutive sequence numbers and log indexes share one object, since
  * cloning each alone would cost more than everything else.
  */
-import type { Result } from './envelope.js';
-import type { DefinedMachine } from './state-machine.js';
+import type { Result } from './envelope.ts';
+import type { DefinedMachine } from './state-machine.ts';
 
 /** The results for consecutive sequence numbers of one session, applied at consecutive indexes. */
 export interface ResultRun {

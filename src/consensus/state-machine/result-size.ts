@@ -2,7 +2,7 @@
  * The size with which a result counts towards the budget of the request ids. Replicas must drop the same results, so it
  * leaves out an error's message and fields, and is the same after a snapshot.
  */
-import { withoutErrorFields } from './outcome.js';
+import { withoutErrorFields } from './outcome.ts';
 
 /** What each value counts besides its content. */
 const VALUE_BYTES = 8;

@@ -1,6 +1,6 @@
 /** How a store tells its host, and the host its user, that a snapshot was not saved. */
-import { ClusterError, isError, type ErrorValue } from '../../base/errors/errors.js';
-import { describeDifference, refuseDiverged, type ResultDifference } from './result-difference.js';
+import { ClusterError, isError, type ErrorValue } from '../../base/errors/errors.ts';
+import { describeDifference, refuseDiverged, type ResultDifference } from './result-difference.ts';
 
 /** The cause of the one warning for all snapshots that fail after a write or at a stop. */
 export const FAILED_SNAPSHOT = 'failed snapshot';

@@ -1,5 +1,5 @@
 /** Tells from samples of its record whether the thread of a user's state machine is blocked, and in which method. */
-import type { MachineRecord, RecordedMethod } from './machine-record.js';
+import type { MachineRecord, RecordedMethod } from './machine-record.ts';
 
 /** A method that has not returned. For `apply`, `index` is the log index of its entry. */
 export interface Stall {

@@ -3,11 +3,11 @@
  * them has saved. A snapshot covers only committed entries, so this equals the leader's InstallSnapshot: the log is
  * kept if it contains the snapshot's last entry, and is reset otherwise (`openLogFiles`).
  */
-import { ClusterError } from '../../base/errors/errors.js';
-import type { Configuration, SnapshotDescription } from '../raft/messages.js';
-import type { Disk } from './disk.js';
-import { createSnapshotWriter, newestSnapshot, readSnapshotContent, type FoundSnapshot } from './snapshot-files.js';
-import type { StorageIdentity } from './storage.js';
+import { ClusterError } from '../../base/errors/errors.ts';
+import type { Configuration, SnapshotDescription } from '../raft/messages.ts';
+import type { Disk } from './disk.ts';
+import { createSnapshotWriter, newestSnapshot, readSnapshotContent, type FoundSnapshot } from './snapshot-files.ts';
+import type { StorageIdentity } from './storage.ts';
 
 export interface SnapshotFolder {
   readonly disk: Disk;

@@ -1,6 +1,6 @@
 /** CRC-32 of what is written to files. It finds every torn sector and flipped bit, but does not stop a forger. */
 import { crc32 } from 'node:zlib';
-import type { StorageIdentity } from './storage.js';
+import type { StorageIdentity } from './storage.ts';
 
 /** `seed`: the checksum of the preceding bytes, or the seed of the node's identity. */
 export function checksum(bytes: Uint8Array, seed = 0): number {

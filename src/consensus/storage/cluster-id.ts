@@ -1,5 +1,5 @@
 /** The id of a new cluster. */
-import { randomUuid } from '../../base/random/random-uuid.js';
+import { randomUuid } from '../../base/random/random-uuid.ts';
 
 /** A random UUID in Kafka's form: 22 characters of URL-safe Base64. It has no dash, so it never looks like a flag. */
 export function newClusterId(): string {

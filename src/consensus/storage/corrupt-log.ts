@@ -1,6 +1,6 @@
 /** The one error for files that no longer hold what was once safely stored in them. */
-import { ClusterError } from '../../base/errors/errors.js';
-import { asSentence } from '../../base/text/words.js';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { asSentence } from '../../base/text/words.ts';
 
 /** `details`: file, offset (bytes from the file's start), reason. */
 export function corruptLog(file: string, offset: number, reason: string): ClusterError {

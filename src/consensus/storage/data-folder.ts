@@ -4,19 +4,19 @@
  * crash: without `cluster.json`, no node has ever voted; with it, a node without `identity.json` was wiped.
  */
 import { randomUUID } from 'node:crypto';
-import { newClusterId } from './cluster-id.js';
-import type { Configuration } from '../raft/messages.js';
-import { isConfiguration, isIndexOrTerm } from '../raft/well-formed.js';
-import { RULES_WITH_TIMES } from '../../base/versions/envelope-rules.js';
-import { demandKnownRules, NEWEST_RULES } from '../../base/versions/rules.js';
-import { corruptLog } from './corrupt-log.js';
-import type { Disk } from './disk.js';
-import { readJsonFile, writeJsonFile } from './json-file.js';
-import { scanLogFiles } from './log-scan.js';
-import { segmentNumbers } from './log-segment.js';
-import { numberOldFolders, OLD } from './old-folders.js';
-import type { StorageIdentity } from './storage.js';
-import { removeMarkBeside } from './synced-mark.js';
+import { newClusterId } from './cluster-id.ts';
+import type { Configuration } from '../raft/messages.ts';
+import { isConfiguration, isIndexOrTerm } from '../raft/well-formed.ts';
+import { RULES_WITH_TIMES } from '../../base/versions/envelope-rules.ts';
+import { demandKnownRules, NEWEST_RULES } from '../../base/versions/rules.ts';
+import { corruptLog } from './corrupt-log.ts';
+import type { Disk } from './disk.ts';
+import { readJsonFile, writeJsonFile } from './json-file.ts';
+import { scanLogFiles } from './log-scan.ts';
+import { segmentNumbers } from './log-segment.ts';
+import { numberOldFolders, OLD } from './old-folders.ts';
+import type { StorageIdentity } from './storage.ts';
+import { removeMarkBeside } from './synced-mark.ts';
 
 const CLUSTER_FILE = 'cluster.json';
 const IDENTITY_FILE = 'identity.json';

@@ -4,8 +4,8 @@
  * is a sequence of calls at each of which a crash may happen. A call that fails throws `StorageFailed` and names the
  * path.
  */
-import { ClusterError } from '../../base/errors/errors.js';
-import { causeOf } from '../../base/errors/system-errors.js';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { causeOf } from '../../base/errors/system-errors.ts';
 
 export interface DiskFile {
   readonly path: string;

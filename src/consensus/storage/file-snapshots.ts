@@ -1,8 +1,8 @@
 /** The snapshots of one node in its folder: only the newest, and the previous one while a new one is being written. */
-import { must } from '../../base/errors/assert.js';
-import type { SnapshotDescription, SnapshotRead } from '../raft/messages.js';
-import { diskFailure, type Disk } from './disk.js';
-import { leavesReserve, RESERVED_BYTES, roomIn } from './log-reserve.js';
+import { must } from '../../base/errors/assert.ts';
+import type { SnapshotDescription, SnapshotRead } from '../raft/messages.ts';
+import { diskFailure, type Disk } from './disk.ts';
+import { leavesReserve, RESERVED_BYTES, roomIn } from './log-reserve.ts';
 import {
   createSnapshotWriter,
   newestSnapshot,
@@ -11,9 +11,9 @@ import {
   snapshotPath,
   type FoundSnapshot,
   type SnapshotFile,
-} from './snapshot-files.js';
-import type { NewSnapshot, SnapshotPart, SnapshotStore } from './snapshot-store.js';
-import type { StorageIdentity } from './storage.js';
+} from './snapshot-files.ts';
+import type { NewSnapshot, SnapshotPart, SnapshotStore } from './snapshot-store.ts';
+import type { StorageIdentity } from './storage.ts';
 
 export interface OpenedSnapshots {
   readonly store: SnapshotStore;

@@ -2,9 +2,9 @@
  * A small JSON file that people can read, with a format version and a checksum over the rest. It is replaced atomically
  * as a whole, so a reader finds either the old content or the new.
  */
-import { checksum } from './checksum.js';
-import { corruptLog } from './corrupt-log.js';
-import { readDiskFile, type Disk } from './disk.js';
+import { checksum } from './checksum.ts';
+import { corruptLog } from './corrupt-log.ts';
+import { readDiskFile, type Disk } from './disk.ts';
 
 const FORMAT = 1;
 

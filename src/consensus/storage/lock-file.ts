@@ -6,10 +6,10 @@
 import fs from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname } from 'node:path';
-import { ClusterError } from '../../base/errors/errors.js';
-import { openFile, whenNotInUse } from '../../base/platform/files.js';
-import { isNearby, isRunning, ownIdentity, type ProcessIdentity } from '../../base/platform/process-lookup.js';
-import { causeOf, codeOf } from '../../base/errors/system-errors.js';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { openFile, whenNotInUse } from '../../base/platform/files.ts';
+import { isNearby, isRunning, ownIdentity, type ProcessIdentity } from '../../base/platform/process-lookup.ts';
+import { causeOf, codeOf } from '../../base/errors/system-errors.ts';
 
 /** A lock that this process holds. It is plain data, since it is posted to the threads that write. */
 export interface HeldLock {

@@ -4,25 +4,25 @@
  * (protocol-aware recovery, Alagappan et al., FAST '18). `log-scan.ts` and `log-recovery.ts` read the log, and
  * `log-writer.ts` writes it.
  */
-import { must } from '../../base/errors/assert.js';
-import type { EntryRun } from '../raft/entries.js';
-import type { LogPosition } from '../raft/log.js';
-import type { Member, SnapshotDescription } from '../raft/messages.js';
-import { identitySeed } from './checksum.js';
-import { recordBytes } from './log-record.js';
-import { recoverLog, type RecoveredLog } from './log-recovery.js';
-import { closingOnFailure, type Disk, type DiskFile } from './disk.js';
+import { must } from '../../base/errors/assert.ts';
+import type { EntryRun } from '../raft/entries.ts';
+import type { LogPosition } from '../raft/log.ts';
+import type { Member, SnapshotDescription } from '../raft/messages.ts';
+import { identitySeed } from './checksum.ts';
+import { recordBytes } from './log-record.ts';
+import { recoverLog, type RecoveredLog } from './log-recovery.ts';
+import { closingOnFailure, type Disk, type DiskFile } from './disk.ts';
 import {
   createSegment,
   headerFor,
   removeUnfinishedSegments,
   SEGMENT_HEADER_BYTES,
   segmentPath,
-} from './log-segment.js';
-import { LogTerms } from './log-terms.js';
-import { LogWriter } from './log-writer.js';
-import type { Durability, OpenedStorage, StorageIdentity } from './storage.js';
-import { createSyncedMark, openMarkInside, openSyncedMark, readSyncedMark } from './synced-mark.js';
+} from './log-segment.ts';
+import { LogTerms } from './log-terms.ts';
+import { LogWriter } from './log-writer.ts';
+import type { Durability, OpenedStorage, StorageIdentity } from './storage.ts';
+import { createSyncedMark, openMarkInside, openSyncedMark, readSyncedMark } from './synced-mark.ts';
 
 /**
  * Large enough that a new file, with its three syncs, is rare, and small enough to be read and checked in one piece.

@@ -8,13 +8,13 @@
  * the runs as packed by `entries.ts`, zeros up to a multiple of 8. A position is the number of bytes in all earlier
  * records of the log.
  */
-import { must } from '../../base/errors/assert.js';
-import type { EntryRun } from '../raft/entries.js';
-import type { LogPosition } from '../raft/log.js';
-import type { Member } from '../raft/messages.js';
-import { areWellFormed, isLogPosition, isIndexOrTerm } from '../raft/well-formed.js';
-import { checksum } from './checksum.js';
-import { getUint64, setUint64 } from './uint64.js';
+import { must } from '../../base/errors/assert.ts';
+import type { EntryRun } from '../raft/entries.ts';
+import type { LogPosition } from '../raft/log.ts';
+import type { Member } from '../raft/messages.ts';
+import { areWellFormed, isLogPosition, isIndexOrTerm } from '../raft/well-formed.ts';
+import { checksum } from './checksum.ts';
+import { getUint64, setUint64 } from './uint64.ts';
 
 const MAGIC = 0x474f4c43;
 export const RECORD_ALIGNMENT = 8;

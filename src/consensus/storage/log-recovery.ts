@@ -2,18 +2,18 @@
  * Reconstructs a node's log from its records, without writing. Throws `CorruptLog` if anything is missing that was once
  * safe, and reports where the part begins that never was.
  */
-import { must } from '../../base/errors/assert.js';
-import { truncateRuns, type EntryRun } from '../raft/entries.js';
-import type { LogPosition } from '../raft/log.js';
-import type { Member } from '../raft/messages.js';
-import { corruptLog } from './corrupt-log.js';
-import type { Disk } from './disk.js';
-import type { LogRecord } from './log-record.js';
-import { scanLogFiles, type ScannedSegment } from './log-scan.js';
-import { LogTerms } from './log-terms.js';
-import { segmentPath } from './log-segment.js';
-import type { SegmentPosition } from './log-writer.js';
-import type { StorageIdentity } from './storage.js';
+import { must } from '../../base/errors/assert.ts';
+import { truncateRuns, type EntryRun } from '../raft/entries.ts';
+import type { LogPosition } from '../raft/log.ts';
+import type { Member } from '../raft/messages.ts';
+import { corruptLog } from './corrupt-log.ts';
+import type { Disk } from './disk.ts';
+import type { LogRecord } from './log-record.ts';
+import { scanLogFiles, type ScannedSegment } from './log-scan.ts';
+import { LogTerms } from './log-terms.ts';
+import { segmentPath } from './log-segment.ts';
+import type { SegmentPosition } from './log-writer.ts';
+import type { StorageIdentity } from './storage.ts';
 
 export interface RecoveredLog {
   readonly term: number;

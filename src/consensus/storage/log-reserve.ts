@@ -1,5 +1,5 @@
 /** The room that optional files, such as snapshots and backups, leave to the logs, whose failure ends their nodes. */
-import type { Disk } from './disk.js';
+import type { Disk } from './disk.ts';
 
 export const RESERVED_BYTES = 4 * 1024 * 1024;
 

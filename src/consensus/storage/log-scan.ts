@@ -2,8 +2,8 @@
  * Reads a log without changing it: every intact record in order, and every damaged stretch. It judges whether a damaged
  * stretch was once safe (`synced`). `log-files.ts` decides whether a node may start.
  */
-import { identitySeed } from './checksum.js';
-import { readDiskFile, type Disk } from './disk.js';
+import { identitySeed } from './checksum.ts';
+import { readDiskFile, type Disk } from './disk.ts';
 import {
   decodeHead,
   decodeRecord,
@@ -12,7 +12,7 @@ import {
   RECORD_HEAD_BYTES,
   type LogRecord,
   type RecordHead,
-} from './log-record.js';
+} from './log-record.ts';
 import {
   decodeHeader,
   SEGMENT_HEADER_BYTES,
@@ -20,8 +20,8 @@ import {
   segmentPath,
   type DecodedHeader,
   type SegmentHeader,
-} from './log-segment.js';
-import { readMarkBeside, readSyncedMark } from './synced-mark.js';
+} from './log-segment.ts';
+import { readMarkBeside, readSyncedMark } from './synced-mark.ts';
 
 export type ScanItem = ScannedSegment | ScannedRecord | ScannedDamage;
 

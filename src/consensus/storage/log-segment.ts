@@ -4,14 +4,14 @@
  * so only the last segment may end in data that was never safe. The header is a checksummed block of JSON, readable
  * with `head -c 512`.
  */
-import { assert } from '../../base/errors/assert.js';
-import type { LogPosition } from '../raft/log.js';
-import type { Member } from '../raft/messages.js';
-import { isLogPosition, isMember, isIndexOrTerm } from '../raft/well-formed.js';
-import { checksum } from './checksum.js';
-import type { Disk, DiskFile } from './disk.js';
-import { parseContent } from './json-file.js';
-import { isStorageIdentity, type Durability, type StorageIdentity } from './storage.js';
+import { assert } from '../../base/errors/assert.ts';
+import type { LogPosition } from '../raft/log.ts';
+import type { Member } from '../raft/messages.ts';
+import { isLogPosition, isMember, isIndexOrTerm } from '../raft/well-formed.ts';
+import { checksum } from './checksum.ts';
+import type { Disk, DiskFile } from './disk.ts';
+import { parseContent } from './json-file.ts';
+import { isStorageIdentity, type Durability, type StorageIdentity } from './storage.ts';
 
 const FORMAT = 1;
 export const SEGMENT_HEADER_BYTES = 512;

@@ -1,8 +1,8 @@
 /** The term at each index of the log, without the entries: one row for each change of term. */
-import { must } from '../../base/errors/assert.js';
-import { lastIndexOf } from '../raft/entries.js';
-import type { LogPosition } from '../raft/log.js';
-import type { LogRecord } from './log-record.js';
+import { must } from '../../base/errors/assert.ts';
+import { lastIndexOf } from '../raft/entries.ts';
+import type { LogPosition } from '../raft/log.ts';
+import type { LogRecord } from './log-record.ts';
 
 export class LogTerms {
   /** In ascending order. The first one is the base, and each holds up to the next. */

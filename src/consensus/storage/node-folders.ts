@@ -1,12 +1,12 @@
 /** Makes, fills and deletes the folders of nodes. It waits for their disks, so it runs in a `folder-work` thread. */
-import type { Configuration, Member } from '../raft/messages.js';
-import { adoptNewestSnapshot } from './adopt-snapshot.js';
-import { corruptLog } from './corrupt-log.js';
-import { makeNodeFolder, nodeFolder, readIdentity, removeNodeFolder } from './data-folder.js';
-import type { Disk } from './disk.js';
-import { createLogFiles, type LogFilesOptions } from './log-files.js';
-import { ClusterError } from '../../base/errors/errors.js';
-import { randomUuid } from '../../base/random/random-uuid.js';
+import type { Configuration, Member } from '../raft/messages.ts';
+import { adoptNewestSnapshot } from './adopt-snapshot.ts';
+import { corruptLog } from './corrupt-log.ts';
+import { makeNodeFolder, nodeFolder, readIdentity, removeNodeFolder } from './data-folder.ts';
+import type { Disk } from './disk.ts';
+import { createLogFiles, type LogFilesOptions } from './log-files.ts';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { randomUuid } from '../../base/random/random-uuid.ts';
 
 /** What a node needs before it starts. */
 export interface NodeRequest {

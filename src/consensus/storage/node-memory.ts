@@ -2,12 +2,12 @@
  * The files of one node in memory: one shared memory for its log and one for its snapshots, since different threads
  * write them. Memory that a node no longer needs is reused for the next one.
  */
-import type { Disk } from './disk.js';
-import { DiskRecord } from './disk-record.js';
-import { createLogFiles } from './log-files.js';
-import { createNodeDisk } from './node-disk.js';
-import { clearSharedMemory, createSharedDisk, createSharedMemory } from './shared-disk.js';
-import type { NodeFiles, NodeMemory, StorageIdentity } from './storage.js';
+import type { Disk } from './disk.ts';
+import { DiskRecord } from './disk-record.ts';
+import { createLogFiles } from './log-files.ts';
+import { createNodeDisk } from './node-disk.ts';
+import { clearSharedMemory, createSharedDisk, createSharedMemory } from './shared-disk.ts';
+import type { NodeFiles, NodeMemory, StorageIdentity } from './storage.ts';
 
 /** The most spare buffers to keep: enough for the nodes of two large clusters. */
 const MAX_SPARE = 36;

@@ -2,7 +2,7 @@
  * What `recover` and `repair` have set aside in a data folder. The newest names end in `.old`, and those of each
  * earlier run share a number, as in `node-1.old.1`. Only the operator deletes them.
  */
-import type { Disk } from './disk.js';
+import type { Disk } from './disk.ts';
 
 export const OLD = '.old';
 const NEWEST = /^(node-\d+|cluster\.json|result-hashes)\.old$/;

@@ -1,9 +1,9 @@
 /** What a node finds on its disk when it starts, and where it writes from then on. */
-import type { Configuration } from '../raft/messages.js';
-import type { Disk } from './disk.js';
-import { openLogFiles } from './log-files.js';
-import { newestSnapshotIndex, verifiedSnapshot } from './snapshot-files.js';
-import type { LogStorage, NodeFiles, NodeMemory, OpenedStorage } from './storage.js';
+import type { Configuration } from '../raft/messages.ts';
+import type { Disk } from './disk.ts';
+import { openLogFiles } from './log-files.ts';
+import { newestSnapshotIndex, verifiedSnapshot } from './snapshot-files.ts';
+import type { LogStorage, NodeFiles, NodeMemory, OpenedStorage } from './storage.ts';
 
 type Disks = Readonly<Record<keyof NodeMemory, Disk>>;
 

@@ -9,8 +9,8 @@
  * is full, the present state is written to the other one, which then becomes the current one in the same way. The
  * sizes of the files follow after the tables. Each size also changes in one step, and most writes change nothing else.
  */
-import { must } from '../../base/errors/assert.js';
-import { closingOnFailure, diskFailure, type Disk, type DiskFile } from './disk.js';
+import { must } from '../../base/errors/assert.ts';
+import { closingOnFailure, diskFailure, type Disk, type DiskFile } from './disk.ts';
 
 const BLOCK_BYTES = 32 * 1024;
 /** Reserved address space, not memory: blocks that are never written use none. V8 allows no more than this. */

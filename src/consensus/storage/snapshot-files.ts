@@ -4,14 +4,14 @@
  * its own. A snapshot is written under a temporary name, synced and renamed, so a file with the final name is always
  * complete. The content can be any bytes.
  */
-import { assert } from '../../base/errors/assert.js';
-import type { SnapshotDescription } from '../raft/messages.js';
-import { isSnapshotDescription } from '../raft/well-formed.js';
-import { checksum } from './checksum.js';
-import { corruptLog } from './corrupt-log.js';
-import { isStorageFailure, type Disk, type DiskFile } from './disk.js';
-import { parseContent } from './json-file.js';
-import { isStorageIdentity, sameIdentity, type StorageIdentity } from './storage.js';
+import { assert } from '../../base/errors/assert.ts';
+import type { SnapshotDescription } from '../raft/messages.ts';
+import { isSnapshotDescription } from '../raft/well-formed.ts';
+import { checksum } from './checksum.ts';
+import { corruptLog } from './corrupt-log.ts';
+import { isStorageFailure, type Disk, type DiskFile } from './disk.ts';
+import { parseContent } from './json-file.ts';
+import { isStorageIdentity, sameIdentity, type StorageIdentity } from './storage.ts';
 
 const FORMAT = 1;
 const HEADER_BYTES = 4096;

@@ -2,7 +2,7 @@
  * Where a node's state machine stores its snapshots. Types only. `file-snapshots.ts` stores the latest in a file, and
  * `volatile-snapshots.ts` keeps it as it was captured.
  */
-import type { SnapshotDescription, SnapshotRead } from '../raft/messages.js';
+import type { SnapshotDescription, SnapshotRead } from '../raft/messages.ts';
 
 /** A captured state, or the chunks of a received one. */
 export interface NewSnapshot {

@@ -1,8 +1,8 @@
 /** Types for the storage that keeps a node's term, vote and log across restarts, and for the identity of its owner. */
-import type { Member, Persist } from '../raft/messages.js';
-import type { StoredState } from '../raft/state.js';
-import { isMember } from '../raft/well-formed.js';
-import type { HeldLock } from './lock-file.js';
+import type { Member, Persist } from '../raft/messages.ts';
+import type { StoredState } from '../raft/state.ts';
+import { isMember } from '../raft/well-formed.ts';
+import type { HeldLock } from './lock-file.ts';
 
 export interface LogStorage {
   /** One write and one sync. When this returns, the promise of the durability mode holds. A throw ends the node. */

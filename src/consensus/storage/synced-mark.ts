@@ -8,11 +8,11 @@
  * valid only in the data folder where it was written: in a copy of the whole data folder, it may be newer than the
  * copied logs.
  */
-import { splitPath } from '../../base/platform/paths.js';
-import type { LogPosition } from '../raft/log.js';
-import { checksum } from './checksum.js';
-import { closingOnFailure, type Disk } from './disk.js';
-import { getUint64, setUint64 } from './uint64.js';
+import { splitPath } from '../../base/platform/paths.ts';
+import type { LogPosition } from '../raft/log.ts';
+import { checksum } from './checksum.ts';
+import { closingOnFailure, type Disk } from './disk.ts';
+import { getUint64, setUint64 } from './uint64.ts';
 
 const MAGIC = 0x4b52414d;
 /** A sector, which a disk writes as a whole. */

@@ -2,10 +2,10 @@
  * How a link connects. It asks both ends for a hello, and is connected once both have sent the expected one. Otherwise
  * it tries again after a growing pause. This file knows nothing of frames.
  */
-import { drawFraction, type Random } from '../../base/random/random.js';
-import { LinkLimits } from './limits.js';
-import { isCut, otherEnd, post, type End, type Link } from './link-state.js';
-import type { Hello } from './messages.js';
+import { drawFraction, type Random } from '../../base/random/random.ts';
+import { LinkLimits } from './limits.ts';
+import { isCut, otherEnd, post, type End, type Link } from './link-state.ts';
+import type { Hello } from './messages.ts';
 
 /** Starts an attempt. If an end is missing or cut off, the link stays idle until that changes. */
 export function dial(link: Link, now: number): void {

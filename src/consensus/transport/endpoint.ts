@@ -3,9 +3,9 @@
  * what it posts to the credit that the link has returned. Messages without credit are dropped, since Raft sends them
  * again. `link.ts` is the link itself.
  */
-import type { Member, RaftMessage } from '../raft/messages.js';
-import { LinkLimits } from './limits.js';
-import type { Hello, LinkToNode, NodeToLink } from './messages.js';
+import type { Member, RaftMessage } from '../raft/messages.ts';
+import { LinkLimits } from './limits.ts';
+import type { Hello, LinkToNode, NodeToLink } from './messages.ts';
 
 interface Port {
   postMessage(value: NodeToLink): void;

@@ -2,9 +2,9 @@
  * The most frequent frames cross threads as flat arrays. Cloning an object's field names takes three times as long as
  * cloning their values, and each frame is cloned twice.
  */
-import type { EntryRun } from '../raft/entries.js';
-import type { RaftMessage } from '../raft/messages.js';
-import type { LinkToNode, NodeToLink } from './messages.js';
+import type { EntryRun } from '../raft/entries.ts';
+import type { RaftMessage } from '../raft/messages.ts';
+import type { LinkToNode, NodeToLink } from './messages.ts';
 
 type Frame = Extract<NodeToLink, { kind: 'frame' }> & Extract<LinkToNode, { kind: 'frame' }>;
 type Head = [

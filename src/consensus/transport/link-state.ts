@@ -1,8 +1,8 @@
 /** The state of one link: its ends, its connection, and the messages waiting to be posted. */
-import { assert, must, unreachable } from '../../base/errors/assert.js';
-import { createRandom, type Random } from '../../base/random/random.js';
-import { createDirection, hasCredit, nextDueAt, type Direction } from './direction.js';
-import type { DirectionReport, Hello, LinkReport, LinkToNode } from './messages.js';
+import { assert, must, unreachable } from '../../base/errors/assert.ts';
+import { createRandom, type Random } from '../../base/random/random.ts';
+import { createDirection, hasCredit, nextDueAt, type Direction } from './direction.ts';
+import type { DirectionReport, Hello, LinkReport, LinkToNode } from './messages.ts';
 
 export interface LinkConfig {
   /** The two node ids. */

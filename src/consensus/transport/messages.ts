@@ -1,5 +1,5 @@
 /** The messages between a Raft node and a link, and the faults and counts of a link. All survive structured clone. */
-import type { Member, RaftMessage } from '../raft/messages.js';
+import type { Member, RaftMessage } from '../raft/messages.ts';
 
 /** The handshake refuses nodes with another version. */
 export const PROTOCOL_VERSION = 1;

@@ -1,5 +1,5 @@
 /** Groups what a node sends in one turn into one frame for each peer. Messages between two nodes keep their order. */
-import type { RaftMessage } from '../raft/messages.js';
+import type { RaftMessage } from '../raft/messages.ts';
 
 /** The messages by the node id of their receiver, in the given order. */
 export function groupByPeer(messages: readonly RaftMessage[]): Map<number, RaftMessage[]> {

@@ -3,11 +3,11 @@
  * complete that majority. The others get their messages together, a few milliseconds later, and then wake and sync once
  * for many writes. To Raft this is a slow network. A follower that stalls is overtaken, and so loses its place.
  */
-import { lastIndexOf } from '../raft/entries.js';
-import type { AppendEntries, RaftMessage } from '../raft/messages.js';
-import type { Progress } from '../raft/progress.js';
-import { LinkLimits } from './limits.js';
-import { estimateBytes } from './packing.js';
+import { lastIndexOf } from '../raft/entries.ts';
+import type { AppendEntries, RaftMessage } from '../raft/messages.ts';
+import type { Progress } from '../raft/progress.ts';
+import { LinkLimits } from './limits.ts';
+import { estimateBytes } from './packing.ts';
 
 type Follower = Pick<Progress, 'member' | 'voter' | 'connected' | 'state' | 'matchIndex' | 'ackedRound'>;
 

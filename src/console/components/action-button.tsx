@@ -1,6 +1,6 @@
 /** A button that sends one request of its panel, and looks busy meanwhile. */
 import type { JSX } from 'preact';
-import type { Action, Explanation } from './action.js';
+import type { Action, Explanation } from './action.ts';
 
 interface ActionButtonProps extends Explanation {
   readonly text: string;

@@ -1,9 +1,9 @@
 /** Says what requests wait for, and how they have ended. */
 import type { JSX } from 'preact';
-import { asSentence } from '../../base/text/words.js';
-import { reasonText } from '../state/reason-text.js';
-import { usePageState } from '../store.js';
-import { dismiss, isRunning, type Attempt } from './action.js';
+import { asSentence } from '../../base/text/words.ts';
+import { reasonText } from '../state/reason-text.ts';
+import { usePageState } from '../store.ts';
+import { dismiss, isRunning, type Attempt } from './action.ts';
 
 const MAY_HAVE_EFFECT = 'This attempt may have taken effect, so check before you repeat it.';
 

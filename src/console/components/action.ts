@@ -3,8 +3,8 @@
  * its view is left.
  */
 import { useLayoutEffect, useState } from 'preact/hooks';
-import { asFailure, type ApiFailure } from '../api.js';
-import { refreshAll } from './polling.js';
+import { asFailure, type ApiFailure } from '../api.ts';
+import { refreshAll } from './polling.ts';
 
 /** A request that ends sooner shows no note, so that the page does not flicker. */
 const SLOW_MS = 500;

@@ -1,7 +1,7 @@
 /** A button that asks for confirmation, since its action cannot easily be undone. */
 import type { JSX } from 'preact';
-import { Dialog, DialogButton } from './dialog.js';
-import type { Explanation } from './action.js';
+import { Dialog, DialogButton } from './dialog.tsx';
+import type { Explanation } from './action.ts';
 
 interface ConfirmedButtonProps extends Explanation {
   readonly verb: string;

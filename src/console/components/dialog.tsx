@@ -1,8 +1,8 @@
 /** A form in a modal dialog. It closes once its request has succeeded, and shows the refusal otherwise. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { useAction, type Explanation } from './action.js';
-import { ActionNotes } from './action-notes.js';
+import { useAction, type Explanation } from './action.ts';
+import { ActionNotes } from './action-notes.tsx';
 
 interface DialogProps extends Explanation {
   readonly title: string;

@@ -1,10 +1,10 @@
 /** One page of a list as a table, with paging buttons and an empty state. */
 import type { ComponentChildren, JSX } from 'preact';
-import { go, withQuery } from '../location.js';
-import { whole } from '../state/numbers.js';
-import type { Paged } from './paging.js';
-import { FailureNote } from './panel.js';
-import { Table, type TableShape } from './table.js';
+import { go, withQuery } from '../location.ts';
+import { whole } from '../state/numbers.ts';
+import type { Paged } from './paging.ts';
+import { FailureNote } from './panel.tsx';
+import { Table, type TableShape } from './table.tsx';
 
 interface ListingProps<Row> extends TableShape<Row> {
   /** The plural, such as `topics`. */

@@ -1,7 +1,7 @@
 /** A name that somebody else has chosen. It ends after a few lines, and cannot reorder the text around it. */
 import type { JSX } from 'preact';
-import { visibleName } from '../state/message-text.js';
-import { hashOf, type Route } from '../state/route.js';
+import { visibleName } from '../state/message-text.ts';
+import { hashOf, type Route } from '../state/route.ts';
 
 /** The limit on displayed characters. More would not fit on any screen. */
 const MAX_LENGTH = 1_000;

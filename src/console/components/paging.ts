@@ -1,9 +1,9 @@
 /** One page of a long list. The page number is a query parameter of the URL. */
-import type { BrowsePage } from '../../index.js';
-import type { ApiFailure } from '../api.js';
-import { useQuery } from '../location.js';
-import { readCount, searchOf, type Query } from '../state/route.js';
-import { usePolled, type Polled } from './polling.js';
+import type { BrowsePage } from '../../index.ts';
+import type { ApiFailure } from '../api.ts';
+import { useQuery } from '../location.ts';
+import { readCount, searchOf, type Query } from '../state/route.ts';
+import { usePolled, type Polled } from './polling.ts';
 
 export interface Paging {
   /** The name of the query parameter, which differs between the lists of one view. */

@@ -1,7 +1,7 @@
 /** The layout of all panels: a heading, something beside it, a body, and the error of its last request. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useId } from 'preact/hooks';
-import type { ApiFailure } from '../api.js';
+import type { ApiFailure } from '../api.ts';
 
 interface PanelProps {
   readonly title: string;

@@ -1,6 +1,6 @@
 /** Keeps a view's data up to date: requests it again one second after each response, while the page is visible. */
 import { useEffect, useState } from 'preact/hooks';
-import { asFailure, read, type ApiFailure, type Reading } from '../api.js';
+import { asFailure, read, type ApiFailure, type Reading } from '../api.ts';
 
 const AGAIN_MS = 1_000;
 /**

@@ -1,8 +1,8 @@
 /** Input fields whose values are query parameters of the URL. */
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { changeQuery, useQuery } from '../location.js';
-import { Checkbox } from './fields.js';
+import { changeQuery, useQuery } from '../location.ts';
+import { Checkbox } from './fields.tsx';
 
 /** The debounce time, so that a quickly typed word is one search. */
 const TYPING_MS = 150;

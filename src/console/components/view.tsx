@@ -1,9 +1,9 @@
 /** The frame of a view: its heading, a few facts, its buttons, and the links to its tabs. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import { visibleName } from '../state/message-text.js';
-import { hashOf, type Route } from '../state/route.js';
-import { Name } from './name.js';
+import { visibleName } from '../state/message-text.ts';
+import { hashOf, type Route } from '../state/route.ts';
+import { Name } from './name.tsx';
 
 type Fact = readonly [name: string, value: ComponentChildren];
 

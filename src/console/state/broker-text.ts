@@ -1,6 +1,6 @@
 /** The state of a broker in words: whether it runs, and its status in the metadata unless that is `alive`. */
-import type { BrowsedBroker } from '../../index.js';
-import type { DashboardBroker } from '../../service/live/dashboard-state.js';
+import type { BrowsedBroker } from '../../index.ts';
+import type { DashboardBroker } from '../../service/live/dashboard-state.ts';
 
 export interface BrokerState {
   readonly text: string;

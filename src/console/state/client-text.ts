@@ -1,5 +1,5 @@
 /** Finds Kafka clients, and puts their errors into one list. */
-import type { ClientError, ClientInfo } from '../../index.js';
+import type { ClientError, ClientInfo } from '../../index.ts';
 
 export function isFound(clientId: string | null, find: string): boolean {
   return (clientId ?? '').toLowerCase().includes(find.toLowerCase());

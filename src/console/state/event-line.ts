@@ -1,8 +1,8 @@
 /** The text for a cluster event: one line, made from plain data whose fields depend on the kind. */
-import type { ClusterEvent, HealthProblem } from '../../index.js';
-import { faultsEventText } from '../../cluster/faults/link-fault-text.js';
-import { describeTransfer } from '../../cluster/leadership/transfer-reason.js';
-import { reasonText } from './reason-text.js';
+import type { ClusterEvent, HealthProblem } from '../../index.ts';
+import { faultsEventText } from '../../cluster/faults/link-fault-text.ts';
+import { describeTransfer } from '../../cluster/leadership/transfer-reason.ts';
+import { reasonText } from './reason-text.ts';
 
 export interface EventLine {
   /** The lines are numbered in the order of their arrival. */

@@ -1,5 +1,5 @@
 /** The rates and latencies of the last minute, in steps, for the charts. */
-import type { DashboardLatency, DashboardState } from '../../service/live/dashboard-state.js';
+import type { DashboardLatency, DashboardState } from '../../service/live/dashboard-state.ts';
 
 const STEP_MS = 500;
 export const STEPS = 120;

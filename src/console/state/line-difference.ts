@@ -1,6 +1,6 @@
 /** Compares two texts line by line. */
 import { diffArrays } from 'diff';
-import { plural } from './numbers.js';
+import { plural } from './numbers.ts';
 
 export interface Line {
   /** Added, removed, unchanged, or a note in the place of unchanged lines. */

@@ -1,5 +1,5 @@
 /** The fields of the link editor. Each follows the link until the user types, and only typed ones change the link. */
-import type { DirectionReport } from '../../index.js';
+import type { DirectionReport } from '../../index.ts';
 
 export interface LinkForm {
   readonly delay?: string;

@@ -1,5 +1,5 @@
 /** Places the labels of the ring's links, so that they cover neither a node, its role, nor each other. */
-import { pointOn, RING, rolePlace, type Line, type Point } from './ring.js';
+import { pointOn, RING, rolePlace, type Line, type Point } from './ring.ts';
 
 export interface WantedLabel {
   readonly text: string;

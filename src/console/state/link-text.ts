@@ -1,6 +1,6 @@
 /** The texts for the faults and the delay of a link, and the name of one direction. */
-import type { DirectionReport } from '../../index.js';
-import { faultPhrase, faultText } from '../../cluster/faults/link-fault-text.js';
+import type { DirectionReport } from '../../index.ts';
+import { faultPhrase, faultText } from '../../cluster/faults/link-fault-text.ts';
 
 /** The selected direction. */
 export interface Selection {

@@ -1,5 +1,5 @@
 /** The part of the log that the strips of all nodes show on one scale, and each node's position in it. */
-import type { DashboardNode } from '../../service/live/dashboard-state.js';
+import type { DashboardNode } from '../../service/live/dashboard-state.ts';
 
 export interface LogWindow {
   /** The last index below the visible part. */

@@ -1,6 +1,6 @@
 /** The order of a list of messages. Producers choose timestamps freely, so these alone do not tell what is new. */
-import type { PartitionOffsets } from '../../index.js';
-import type { ServedMessage } from '../../service/results/served-messages.js';
+import type { PartitionOffsets } from '../../index.ts';
+import type { ServedMessage } from '../../service/results/served-messages.ts';
 
 /** Identifies a message in the URL. */
 export function placeOf({ partition, offset }: ServedMessage): string {

@@ -1,5 +1,5 @@
 /** Turns the search terms in the URL into the request for a topic's messages. */
-import { readCount, searchOf, type Query } from './route.js';
+import { readCount, searchOf, type Query } from './route.ts';
 
 const DEFAULT_COUNT = 50;
 /** The most messages that the service sends in one response. */

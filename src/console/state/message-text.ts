@@ -2,9 +2,9 @@
  * Shows untrusted strings as text that cannot deceive the reader: characters that are invisible, or that change the
  * reading direction, are shown as their code points.
  */
-import { indentJson, type Shown } from '../../base/text/indented-json.js';
-import { isBinary } from '../../base/text/printable.js';
-import type { ServedMessage } from '../../service/results/served-messages.js';
+import { indentJson, type Shown } from '../../base/text/indented-json.ts';
+import { isBinary } from '../../base/text/printable.ts';
+import type { ServedMessage } from '../../service/results/served-messages.ts';
 
 export type Form = 'text' | 'json' | 'hex';
 

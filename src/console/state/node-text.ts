@@ -1,7 +1,7 @@
 /** The texts for a node, and what its loss would mean for the others. */
-import type { DirectionReport } from '../../index.js';
-import type { DashboardNode, DashboardState } from '../../service/live/dashboard-state.js';
-import { isFaulty } from './link-text.js';
+import type { DirectionReport } from '../../index.ts';
+import type { DashboardNode, DashboardState } from '../../service/live/dashboard-state.ts';
+import { isFaulty } from './link-text.ts';
 
 export function roleText({ role, paused, stopReason, answers }: DashboardNode): string {
   if (role === 'stopped')

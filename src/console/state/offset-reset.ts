@@ -1,5 +1,5 @@
 /** Turns the fields of the dialog that resets offsets into the request. */
-import type { OffsetReset } from '../../index.js';
+import type { OffsetReset } from '../../index.ts';
 
 export const TARGETS = [
   ['earliest', 'the earliest message'],

@@ -1,10 +1,10 @@
 /** The complete state of the page, and how each update changes it. Pure: `feed.ts` delivers the updates. */
-import { isHandshake } from '../../base/text/handshakes.js';
-import type { ClusterEvent } from '../../index.js';
-import type { DashboardState } from '../../service/live/dashboard-state.js';
-import { eventLine, MAX_LINES, restartLine, type EventLine } from './event-line.js';
-import { addToHistory, emptyHistory, type History } from './history.js';
-import { sampleMessages, trafficBetween, type DirectionTraffic, type DrawnMessage } from './traffic.js';
+import { isHandshake } from '../../base/text/handshakes.ts';
+import type { ClusterEvent } from '../../index.ts';
+import type { DashboardState } from '../../service/live/dashboard-state.ts';
+import { eventLine, MAX_LINES, restartLine, type EventLine } from './event-line.ts';
+import { addToHistory, emptyHistory, type History } from './history.ts';
+import { sampleMessages, trafficBetween, type DirectionTraffic, type DrawnMessage } from './traffic.ts';
 
 export type Connection =
   | { readonly kind: 'connecting' }

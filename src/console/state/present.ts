@@ -1,7 +1,7 @@
 /** Takes the faults in polled lists from the event stream, so that the whole page shows the same moment. */
-import type { BrokerLinkStatus } from '../../index.js';
-import type { DashboardState } from '../../service/live/dashboard-state.js';
-import type { ActorRow } from '../../service/results/actors.js';
+import type { BrokerLinkStatus } from '../../index.ts';
+import type { DashboardState } from '../../service/live/dashboard-state.ts';
+import type { ActorRow } from '../../service/results/actors.ts';
 
 /** The poll adds only the figures. An actor that has just come back is running, but has none yet. */
 export function presentActors(polled: readonly ActorRow[], { nodes, engine, faults }: DashboardState): ActorRow[] {

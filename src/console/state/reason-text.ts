@@ -1,6 +1,6 @@
 /** Describes one problem in a line: its kind, the number, and a few names. */
-import type { BrowsedTopic, HealthProblem } from '../../index.js';
-import { whole } from './numbers.js';
+import type { BrowsedTopic, HealthProblem } from '../../index.ts';
+import { whole } from './numbers.ts';
 
 /** Singular and plural. */
 const NOUNS: Readonly<Record<string, readonly [one: string, more: string]>> = {

@@ -1,5 +1,5 @@
 /** Finds the cluster's regions in the delays of its links. */
-import type { DashboardState } from '../../service/live/dashboard-state.js';
+import type { DashboardState } from '../../service/live/dashboard-state.ts';
 
 /** The regions that a new node can join. If all nodes share one, no link shows it. */
 export function regionsToJoin(dashboard: Pick<DashboardState, 'nodes' | 'links'>): number[][] {

@@ -1,7 +1,7 @@
 /** Shows what the schema registry has. */
-import type { SchemaVersion } from '../../service/routes/schema-routes.js';
-import { indentJson } from '../../base/text/indented-json.js';
-import { isJson } from './message-text.js';
+import type { SchemaVersion } from '../../service/routes/schema-routes.ts';
+import { indentJson } from '../../base/text/indented-json.ts';
+import { isJson } from './message-text.ts';
 
 export const FORMATS: Readonly<Record<string, string>> = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
 

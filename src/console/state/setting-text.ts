@@ -1,5 +1,5 @@
 /** Explains the settings of topics. */
-import { plural } from './numbers.js';
+import { plural } from './numbers.ts';
 
 /** The settings that developers change most often, with what they mean. */
 export const DEFAULT_SETTINGS: ReadonlyMap<string, string> = new Map([

@@ -1,6 +1,6 @@
 /** Which views have something to show on a cluster. */
-import type { DashboardState } from '../../service/live/dashboard-state.js';
-import type { View } from './route.js';
+import type { DashboardState } from '../../service/live/dashboard-state.ts';
+import type { View } from './route.ts';
 
 /** `hasGroups`: the metadata has a group, which only matters while no broker runs. */
 export function shownViews({ stateMachine, brokers }: DashboardState, hasGroups: boolean): readonly View[] {

@@ -1,5 +1,5 @@
 /** The visible part of a trace's time, in milliseconds. It always stays within the trace. */
-import { niceCeiling } from './numbers.js';
+import { niceCeiling } from './numbers.ts';
 
 export interface Span {
   readonly from: number;

@@ -2,8 +2,8 @@
  * The traffic on the links: rates between two dashboard states, and a few messages to draw for the many that were
  * counted. Only counted messages are drawn.
  */
-import type { DirectionReport } from '../../index.js';
-import type { DashboardState } from '../../service/live/dashboard-state.js';
+import type { DirectionReport } from '../../index.ts';
+import type { DashboardState } from '../../service/live/dashboard-state.ts';
 
 /** The shape of a drawn message, which stands for one or more kinds. */
 export type Shape = 'append' | 'acknowledge' | 'heartbeat' | 'vote' | 'snapshot' | 'read' | 'transfer' | 'lost';

@@ -1,12 +1,12 @@
 /** The text parts of a trace: what went wrong, and the details of one request. */
 import type { ComponentChildren, JSX } from 'preact';
-import type { Lane, Trace, TraceEvent } from '../../drill/trace/model.js';
-import { CopyButton } from '../components/copy-button.js';
-import { Name } from '../components/name.js';
-import { Panel } from '../components/panel.js';
-import { duration, moment, plural, whole } from '../state/numbers.js';
-import { inSeconds } from '../state/time-window.js';
-import { nameOf } from './timeline.js';
+import type { Lane, Trace, TraceEvent } from '../../drill/trace/model.ts';
+import { CopyButton } from '../components/copy-button.tsx';
+import { Name } from '../components/name.tsx';
+import { Panel } from '../components/panel.tsx';
+import { duration, moment, plural, whole } from '../state/numbers.ts';
+import { inSeconds } from '../state/time-window.ts';
+import { nameOf } from './timeline.tsx';
 
 function Terms({ terms }: { readonly terms: Record<string, ComponentChildren> }): JSX.Element {
   const given = Object.entries(terms).filter(([, value]) => Boolean(value));

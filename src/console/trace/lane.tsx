@@ -3,8 +3,8 @@
  */
 import type { JSX } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import type { EventKind, TraceEvent } from '../../drill/trace/model.js';
-import { shareOf, type Span } from '../state/time-window.js';
+import type { EventKind, TraceEvent } from '../../drill/trace/model.ts';
+import { shareOf, type Span } from '../state/time-window.ts';
 
 export const LANE_HEIGHT = 46;
 

@@ -1,8 +1,8 @@
 /** Entry point of a trace file: unpacks the trace that is in it, and shows it. */
 import { render } from 'preact';
-import type { Trace } from '../../drill/trace/model.js';
-import { makeAllTextVisible } from '../visible-text.js';
-import { Viewer } from './viewer.js';
+import type { Trace } from '../../drill/trace/model.ts';
+import { makeAllTextVisible } from '../visible-text.ts';
+import { Viewer } from './viewer.tsx';
 import '../styles/trace.css';
 
 const place = document.getElementById('page') as HTMLElement;

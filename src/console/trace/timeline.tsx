@@ -1,11 +1,11 @@
 /** The lanes of all clients over one axis of time, with the marks of the fault and of the first difference. */
 import type { CSSProperties, HTMLAttributes, JSX, TargetedMouseEvent } from 'preact';
 import { useMemo, useRef } from 'preact/hooks';
-import type { Lane, Mark, Trace, TraceEvent } from '../../drill/trace/model.js';
-import { Name } from '../components/name.js';
-import { moved, shareOf, ticksOf, zoomed, type Span } from '../state/time-window.js';
-import { eventAt, KINDS, LANE_HEIGHT, LaneCanvas } from './lane.js';
-import { Rows } from './rows.js';
+import type { Lane, Mark, Trace, TraceEvent } from '../../drill/trace/model.ts';
+import { Name } from '../components/name.tsx';
+import { moved, shareOf, ticksOf, zoomed, type Span } from '../state/time-window.ts';
+import { eventAt, KINDS, LANE_HEIGHT, LaneCanvas } from './lane.tsx';
+import { Rows } from './rows.tsx';
 
 interface TimelineProps {
   readonly trace: Trace;

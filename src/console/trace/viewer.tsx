@@ -1,17 +1,17 @@
 /** The view of a trace. The lanes, the list and the details share one filter and one selected request. */
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import type { EventKind, Lane, Trace, TraceEvent } from '../../drill/trace/model.js';
-import { Checkbox } from '../components/fields.js';
-import { Panel } from '../components/panel.js';
-import { SearchField } from '../components/search.js';
-import { useQuery } from '../location.js';
-import { visibleName } from '../state/message-text.js';
-import { inSeconds, moved, nearest, showing, zoomed, type Span } from '../state/time-window.js';
-import { countsOf, Details, Summary } from './facts.js';
-import { KINDS } from './lane.js';
-import { Rows } from './rows.js';
-import { nameOf, Timeline } from './timeline.js';
+import type { EventKind, Lane, Trace, TraceEvent } from '../../drill/trace/model.ts';
+import { Checkbox } from '../components/fields.tsx';
+import { Panel } from '../components/panel.tsx';
+import { SearchField } from '../components/search.tsx';
+import { useQuery } from '../location.ts';
+import { visibleName } from '../state/message-text.ts';
+import { inSeconds, moved, nearest, showing, zoomed, type Span } from '../state/time-window.ts';
+import { countsOf, Details, Summary } from './facts.tsx';
+import { KINDS } from './lane.tsx';
+import { Rows } from './rows.tsx';
+import { nameOf, Timeline } from './timeline.tsx';
 
 const LIST = { rowHeight: 26, most: 14 };
 /** "Zoom to it" shows this many requests on each side. */

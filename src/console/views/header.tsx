@@ -1,19 +1,19 @@
 /** The links to the views, whether the cluster is well, and whether this page is up to date. */
 import type { JSX } from 'preact';
-import type { BrowsePage, HealthProblem } from '../../index.js';
-import type { DashboardState } from '../../service/live/dashboard-state.js';
-import { usePolled } from '../components/polling.js';
-import { Tabs } from '../components/view.js';
-import { useRoute } from '../location.js';
-import { plural, whole } from '../state/numbers.js';
-import type { Connection, PageState } from '../state/page-state.js';
-import { reasonText } from '../state/reason-text.js';
-import { hashOf, type View } from '../state/route.js';
-import { shownViews, viewFor } from '../state/shown-views.js';
-import { printable } from '../../base/text/printable.js';
-import { isRunning, useBackgroundAttempts } from '../components/action.js';
-import { ActionNotes } from '../components/action-notes.js';
-import { TO_FAULTS } from './cluster/faults.js';
+import type { BrowsePage, HealthProblem } from '../../index.ts';
+import type { DashboardState } from '../../service/live/dashboard-state.ts';
+import { usePolled } from '../components/polling.ts';
+import { Tabs } from '../components/view.tsx';
+import { useRoute } from '../location.ts';
+import { plural, whole } from '../state/numbers.ts';
+import type { Connection, PageState } from '../state/page-state.ts';
+import { reasonText } from '../state/reason-text.ts';
+import { hashOf, type View } from '../state/route.ts';
+import { shownViews, viewFor } from '../state/shown-views.ts';
+import { printable } from '../../base/text/printable.ts';
+import { isRunning, useBackgroundAttempts } from '../components/action.ts';
+import { ActionNotes } from '../components/action-notes.tsx';
+import { TO_FAULTS } from './cluster/faults.tsx';
 
 const VIEWS: Readonly<Record<View, string>> = {
   overview: 'Overview',

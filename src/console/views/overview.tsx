@@ -1,20 +1,20 @@
 /** The first view: where clients connect, what needs attention, and the beginning of the topics, groups and brokers. */
 import type { JSX } from 'preact';
-import type { GroupRow, TopicRow } from '../../service/routes/browse-routes.js';
-import { useAbilities } from '../abilities.js';
-import { CopyButton } from '../components/copy-button.js';
-import { useServedPage, type Paged } from '../components/paging.js';
-import { Panel } from '../components/panel.js';
-import { ViewHead } from '../components/view.js';
-import { plural } from '../state/numbers.js';
-import { hashOf, type View } from '../state/route.js';
-import { usePageState } from '../store.js';
-import { Findings } from './clients/findings.js';
-import { Brokers } from './cluster/brokers.js';
-import { RegisterBroker } from './cluster/register-broker.js';
-import { GroupList } from './groups/groups.js';
-import { CreateTopic } from './topics/create-topic.js';
-import { REGISTRY_TOPIC, TopicList } from './topics/topics.js';
+import type { GroupRow, TopicRow } from '../../service/routes/browse-routes.ts';
+import { useAbilities } from '../abilities.ts';
+import { CopyButton } from '../components/copy-button.tsx';
+import { useServedPage, type Paged } from '../components/paging.ts';
+import { Panel } from '../components/panel.tsx';
+import { ViewHead } from '../components/view.tsx';
+import { plural } from '../state/numbers.ts';
+import { hashOf, type View } from '../state/route.ts';
+import { usePageState } from '../store.ts';
+import { Findings } from './clients/findings.tsx';
+import { Brokers } from './cluster/brokers.tsx';
+import { RegisterBroker } from './cluster/register-broker.tsx';
+import { GroupList } from './groups/groups.tsx';
+import { CreateTopic } from './topics/create-topic.tsx';
+import { REGISTRY_TOPIC, TopicList } from './topics/topics.tsx';
 
 const ROWS = 10;
 

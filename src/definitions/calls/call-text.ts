@@ -1,7 +1,7 @@
 /** Shows a log entry of a definition as the call that it holds, such as `deposit('ann', 5)`. */
 import { inspect } from 'node:util';
-import { BuiltInCommand, decodeRecord } from '../format.js';
-import type { Upgrade } from '../versions/versions.js';
+import { BuiltInCommand, decodeRecord } from '../format.ts';
+import type { Upgrade } from '../versions/versions.ts';
 
 const MAX_LENGTH = 2_000;
 const ONE_LINE = { breakLength: Infinity, compact: true, depth: 6, maxStringLength: MAX_LENGTH };

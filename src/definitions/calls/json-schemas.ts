@@ -1,6 +1,6 @@
 /** Reads the JSON Schema of an argument from its library, and walks through it. */
-import { isObject } from '../../base/input/objects.js';
-import type { StandardSchema } from '../definition.js';
+import { isObject } from '../../base/input/objects.ts';
+import type { StandardSchema } from '../definition.ts';
 
 export type JsonSchema = Record<string, unknown>;
 type Side = 'input' | 'output';

@@ -1,8 +1,8 @@
 /** Builds the objects that have one method for each command or query of a definition. */
-import { ADVICE } from '../../base/errors/advice.js';
-import { invalid } from '../../base/errors/errors.js';
-import type { AnyDefinition, StateMachineDefinition } from '../definition.js';
-import type { Description, Format } from '../format.js';
+import { ADVICE } from '../../base/errors/advice.ts';
+import { invalid } from '../../base/errors/errors.ts';
+import type { AnyDefinition, StateMachineDefinition } from '../definition.ts';
+import type { Description, Format } from '../format.ts';
 
 /**
  * The property in which a definition brings its `Format`, so that other clusters do not load the serializer. The symbol

@@ -1,11 +1,11 @@
 /** Checks a definition's `results`, and a result against them. No real call runs these schemas. */
-import { invalid } from '../../base/errors/errors.js';
-import { unknownName } from '../../base/input/known-names.js';
-import { isObject } from '../../base/input/objects.js';
-import type { AnyDefinition, ResultOptions, StandardSchema } from '../definition.js';
-import { toJsonValue } from '../values/json-value.js';
-import { isSchema, runSchema } from './arguments.js';
-import { callNamesOf } from './methods.js';
+import { invalid } from '../../base/errors/errors.ts';
+import { unknownName } from '../../base/input/known-names.ts';
+import { isObject } from '../../base/input/objects.ts';
+import type { AnyDefinition, ResultOptions, StandardSchema } from '../definition.ts';
+import { toJsonValue } from '../values/json-value.ts';
+import { isSchema, runSchema } from './arguments.ts';
+import { callNamesOf } from './methods.ts';
 
 /** Throws `InvalidArgument`. */
 export function checkDeclaredResults(definition: AnyDefinition): void {

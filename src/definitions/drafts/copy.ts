@@ -1,7 +1,7 @@
 /** The deep copy that users call. */
-import { containerOf } from './draft-containers.js';
-import { copyDrafts } from './transaction.js';
-import { rootPath } from '../values/values.js';
+import { containerOf } from './draft-containers.ts';
+import { copyDrafts } from './transaction.ts';
+import { rootPath } from '../values/values.ts';
 
 /**
  * Returns a plain, deep copy of a draft, or of a value that contains drafts. It can be changed, kept after the call,

@@ -1,7 +1,7 @@
 /** What immer reads of a draft. Its functions take every value with this state for a draft of their own. */
-import type { Container } from './containers.js';
-import { copyDrafts } from './transaction.js';
-import { valueError } from '../values/values.js';
+import type { Container } from './containers.ts';
+import { copyDrafts } from './transaction.ts';
+import { valueError } from '../values/values.ts';
 
 export const IMMER_STATE = Symbol.for('immer-state');
 

@@ -2,10 +2,10 @@
  * Notices a command that writes to an inherited function, as `(words[word] ??= {}).text = …` does for the word
  * "constructor". Such a write changes the thread's global `Object`, which no snapshot contains.
  */
-import type { Warn } from '../../consensus/state-machine/state-machine.js';
-import { BuiltIn } from './built-ins.js';
-import type { Container } from './containers.js';
-import { childPath, formatPath } from '../values/values.js';
+import type { Warn } from '../../consensus/state-machine/state-machine.ts';
+import { BuiltIn } from './built-ins.ts';
+import type { Container } from './containers.ts';
+import { childPath, formatPath } from '../values/values.ts';
 
 interface Read {
   readonly container: Container;

@@ -1,9 +1,9 @@
 /** What `console.log` and `structuredClone` need to work on a draft. */
 import { isMap, isSet } from 'node:util/types';
-import { isPlainObject } from '../../base/input/objects.js';
-import { containerOf } from './draft-containers.js';
-import { copyDrafts } from './transaction.js';
-import { rootPath } from '../values/values.js';
+import { isPlainObject } from '../../base/input/objects.ts';
+import { containerOf } from './draft-containers.ts';
+import { copyDrafts } from './transaction.ts';
+import { rootPath } from '../values/values.ts';
 
 export const INSPECT = Symbol.for('nodejs.util.inspect.custom');
 

@@ -2,12 +2,12 @@
  * Finds where the states in two snapshots of format 2 differ. It decodes one line of each at a time, so it never holds
  * a state, and its caller can do other work between two lines.
  */
-import { must } from '../../base/errors/assert.js';
-import { CLOSE, linesIn, OPEN } from './chunks.js';
-import { findDifference } from '../values/difference.js';
-import { decodeValue } from '../format.js';
-import { fromItems, type Composite } from '../values/items.js';
-import { childPath, formatPath, rootPath, type Path } from '../values/values.js';
+import { must } from '../../base/errors/assert.ts';
+import { CLOSE, linesIn, OPEN } from './chunks.ts';
+import { findDifference } from '../values/difference.ts';
+import { decodeValue } from '../format.ts';
+import { fromItems, type Composite } from '../values/items.ts';
+import { childPath, formatPath, rootPath, type Path } from '../values/values.ts';
 
 const STATE = rootPath('state');
 /** The state follows what is in force and the declared fields. */

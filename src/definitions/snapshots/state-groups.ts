@@ -1,6 +1,6 @@
 /** Sorts nodes into groups with equal states, by the snapshots of their definition. */
-import type { StateDifference } from '../../consensus/state-machine/state-difference.js';
-import { compareSnapshotsInSteps } from './snapshot.js';
+import type { StateDifference } from '../../consensus/state-machine/state-difference.ts';
+import { compareSnapshotsInSteps } from './snapshot.ts';
 
 export class StateGroups {
   readonly #groups: { readonly nodes: number[]; readonly snapshot: Uint8Array }[] = [];

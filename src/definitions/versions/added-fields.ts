@@ -2,7 +2,7 @@
  * Gives a restored state the fields that its definition has gained since the snapshot. A snapshot lists the fields that
  * were declared when it was taken, since a field that a command has deleted must not come back.
  */
-import { isPlainObject } from '../../base/input/objects.js';
+import { isPlainObject } from '../../base/input/objects.ts';
 
 /** The field names of an initial state, through all levels of plain objects. Null for any other value. */
 export type DeclaredFields = Map<string, DeclaredFields> | null;

@@ -1,7 +1,7 @@
 /** The types of the top-level fields of `state()`, by which a start notices a collection that needs a conversion. */
-import { hasItems } from '../values/items.js';
-import { kindOf, rootPath } from '../values/values.js';
-import type { DeclaredFields } from './added-fields.js';
+import { hasItems } from '../values/items.ts';
+import { kindOf, rootPath } from '../values/values.ts';
+import type { DeclaredFields } from './added-fields.ts';
 
 /** Snapshots store these names. A field that begins as null or undefined has no type. */
 export type DeclaredTypes = Map<string, string>;

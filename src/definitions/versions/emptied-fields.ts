@@ -1,8 +1,8 @@
 /** Finds a field that the result of `migrate` would leave empty by mistake. Only a trial may refuse it. */
-import { isPlainObject } from '../../base/input/objects.js';
-import { hasItems } from '../values/items.js';
-import { childPath, formatPath, rootPath, type Path } from '../values/values.js';
-import type { DeclaredState } from './versions.js';
+import { isPlainObject } from '../../base/input/objects.ts';
+import { hasItems } from '../values/items.ts';
+import { childPath, formatPath, rootPath, type Path } from '../values/values.ts';
+import type { DeclaredState } from './versions.ts';
 
 const STATE = rootPath('state');
 

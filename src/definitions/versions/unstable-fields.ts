@@ -2,11 +2,11 @@
  * Finds the top-level fields of `state()` that have no fixed value. Each replica calls `state()` by itself, and no hash
  * covers the result.
  */
-import type { AnyDefinition } from '../definition.js';
-import { runWithInputs } from '../entry-globals.js';
-import { repeatableInputs, type EntryInputs } from '../entry-inputs.js';
-import { findDifference } from '../values/difference.js';
-import { childPath, copyValue, formatPath, rootPath } from '../values/values.js';
+import type { AnyDefinition } from '../definition.ts';
+import { runWithInputs } from '../entry-globals.ts';
+import { repeatableInputs, type EntryInputs } from '../entry-inputs.ts';
+import { findDifference } from '../values/difference.ts';
+import { childPath, copyValue, formatPath, rootPath } from '../values/values.ts';
 
 const STATE = rootPath('state');
 /** They differ in every part of a date, in the day of the week and in the season. */

@@ -1,11 +1,11 @@
 /** One run of `drillCalls()`: a fresh cluster, the user's three functions, and faults while `run` runs. */
-import { clearTimeout, setImmediate, setTimeout } from '../../base/time/real-time.js';
-import type { Cluster } from '../../cluster/cluster.js';
-import type { DisturbedCalls } from '../../cluster/faults/disturbed-calls.js';
-import { clusterInternals } from '../../cluster/internals.js';
-import type { Crashes } from '../crashes.js';
-import type { CallDrillOptions } from './options.js';
-import { createRunHandle } from './run-handle.js';
+import { clearTimeout, setImmediate, setTimeout } from '../../base/time/real-time.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { DisturbedCalls } from '../../cluster/faults/disturbed-calls.ts';
+import { clusterInternals } from '../../cluster/internals.ts';
+import type { Crashes } from '../crashes.ts';
+import type { CallDrillOptions } from './options.ts';
+import { createRunHandle } from './run-handle.ts';
 
 export interface Steps extends Pick<CallDrillOptions, 'run'> {
   readonly setUp: CallDrillOptions['setUp'] | undefined;

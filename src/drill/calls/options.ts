@@ -1,7 +1,7 @@
 /** The options and the result of `drillCalls()`. Types only. */
-import type { Cluster } from '../../cluster/cluster.js';
-import type { CallFault } from '../../cluster/faults/disturbed-calls.js';
-import type { ClusterOptions } from '../../cluster/options/options.js';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { CallFault } from '../../cluster/faults/disturbed-calls.ts';
+import type { ClusterOptions } from '../../cluster/options/options.ts';
 
 export interface CallDrillContext<Prepared = unknown, Result = unknown> {
   /** Aborted at the end of each run, after which the calls of its cluster never settle. */

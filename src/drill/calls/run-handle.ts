@@ -3,7 +3,7 @@
  * worker that the run has left behind, or make it retry for ever.
  */
 import { types } from 'node:util';
-import type { Cluster } from '../../cluster/cluster.js';
+import type { Cluster } from '../../cluster/cluster.ts';
 
 /** Takes the place of a watch that cannot begin any more. */
 const ENDLESS_WATCH: AsyncIterableIterator<never> = {

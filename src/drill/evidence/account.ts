@@ -2,14 +2,14 @@
  * The messages of one run: which were written, and which connection got them. Names are labels, so they mean the same
  * in every run.
  */
-import type { ClientRequest, DeliveredRange } from '../../kafka/broker/faults/recorded-requests.js';
-import type { NamedPartition } from '../../kafka/broker/log/partition-state.js';
-import { createLabeller, labelOf } from '../places/names.js';
-import { WRITES } from '../places/request-kinds.js';
-import { createTestFinder } from '../places/test-spans.js';
-import { labellerFor, type Namings } from '../plan/plan.js';
-import { deliveredBy, isTransactional, lastingWrites, writesOf } from '../recording.js';
-import type { Hit, Recording, Write } from '../recording.js';
+import type { ClientRequest, DeliveredRange } from '../../kafka/broker/faults/recorded-requests.ts';
+import type { NamedPartition } from '../../kafka/broker/log/partition-state.ts';
+import { createLabeller, labelOf } from '../places/names.ts';
+import { WRITES } from '../places/request-kinds.ts';
+import { createTestFinder } from '../places/test-spans.ts';
+import { labellerFor, type Namings } from '../plan/plan.ts';
+import { deliveredBy, isTransactional, lastingWrites, writesOf } from '../recording.ts';
+import type { Hit, Recording, Write } from '../recording.ts';
 
 /** A message's position. `log` identifies one incarnation of one partition. */
 export interface Position {

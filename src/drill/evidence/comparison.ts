@@ -1,9 +1,9 @@
 /** Types for comparing a run with a fault against the quiet runs, and for the resulting evidence. */
-import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
-import type { Hit } from '../recording.js';
-import { seconds } from '../words.js';
-import type { Message, Sent } from './account.js';
-import type { Run } from './groups.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.ts';
+import type { Hit } from '../recording.ts';
+import { seconds } from '../words.ts';
+import type { Message, Sent } from './account.ts';
+import type { Run } from './groups.ts';
 
 /**
  * Kinds of evidence, most severe first. Any of the first three rules out a permitted failure.

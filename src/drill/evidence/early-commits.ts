@@ -1,10 +1,10 @@
 /**
  * The finding `commit-before-write`: in both quiet runs, a client writes although all its input is already committed.
  */
-import type { Finding } from '../../kafka/broker/findings/findings.js';
-import { isCommit, isLeave, isTransactional } from '../recording.js';
-import { NOTICEABLE_MS } from './comparison.js';
-import { isOfSameProgram, type Group, type Run } from './groups.js';
+import type { Finding } from '../../kafka/broker/findings/findings.ts';
+import { isCommit, isLeave, isTransactional } from '../recording.ts';
+import { NOTICEABLE_MS } from './comparison.ts';
+import { isOfSameProgram, type Group, type Run } from './groups.ts';
 
 export function earlyCommits(quiet: readonly [Run, Run]): Finding[] {
   const before = new Set(earlyCommitsIn(quiet[0]).map(({ message }) => message));

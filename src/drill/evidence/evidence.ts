@@ -2,17 +2,17 @@
  * Collects the evidence about a run with a fault. Brokers cannot know a service's intent, so it states only what the
  * recorded requests prove: where the run equals the two quiet runs, where it differs, and which messages are lost.
  */
-import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
-import { counted } from '../../base/text/words.js';
-import { sum, writesOf } from '../recording.js';
-import { seconds } from '../words.js';
-import { contentOf } from './account.js';
-import { KINDS, NOTICEABLE_MS, SILENCE_MS, type Comparison, type Evidence } from './comparison.js';
-import type { Run } from './groups.js';
-import { ofRegistryOutage } from './lookups.js';
-import { ofGroups, ofRedeliveries } from './reading.js';
-import { balancesOf, ofRepeats, ofTopic } from './topics.js';
-import { ofUnwritten } from './unwritten.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.ts';
+import { counted } from '../../base/text/words.ts';
+import { sum, writesOf } from '../recording.ts';
+import { seconds } from '../words.ts';
+import { contentOf } from './account.ts';
+import { KINDS, NOTICEABLE_MS, SILENCE_MS, type Comparison, type Evidence } from './comparison.ts';
+import type { Run } from './groups.ts';
+import { ofRegistryOutage } from './lookups.ts';
+import { ofGroups, ofRedeliveries } from './reading.ts';
+import { balancesOf, ofRepeats, ofTopic } from './topics.ts';
+import { ofUnwritten } from './unwritten.ts';
 
 /** The limit on evidence of each kind, since a test may have hundreds of topics. */
 const MAX_OF_KIND = 5;

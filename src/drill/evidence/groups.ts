@@ -1,10 +1,10 @@
 /** What each group received and committed in one run. A Fetch names no group, so many deliveries belong to none. */
-import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
-import { MEMBER_APIS } from '../../kafka/protocol/member-apis.js';
-import { topicsByGroup } from '../places/request-kinds.js';
-import { committedRequests, endsFetchedFrom, finishedBy, isJoin, isLeave, succeeded, textIn } from '../recording.js';
-import { SERVICE_LISTENER } from '../service/service.js';
-import type { Account, Delivery, Message, Position } from './account.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.ts';
+import { MEMBER_APIS } from '../../kafka/protocol/member-apis.ts';
+import { topicsByGroup } from '../places/request-kinds.ts';
+import { committedRequests, endsFetchedFrom, finishedBy, isJoin, isLeave, succeeded, textIn } from '../recording.ts';
+import { SERVICE_LISTENER } from '../service/service.ts';
+import type { Account, Delivery, Message, Position } from './account.ts';
 
 /** An offset that a group reached, and when. */
 export interface Mark extends Position {

@@ -1,6 +1,6 @@
 /** Describes an outage of the schema registry: the lookups that it refused, and what groups committed meanwhile. */
-import { counted } from '../../base/text/words.js';
-import { naming, type Comparison, type Evidence } from './comparison.js';
+import { counted } from '../../base/text/words.ts';
+import { naming, type Comparison, type Evidence } from './comparison.ts';
 
 export function ofRegistryOutage({ run: { account, groups }, hit }: Comparison): Evidence[] {
   const { firstRefusedLookupAt: from, overAt } = hit;

@@ -1,6 +1,6 @@
 /** Whether the service has output in Kafka. Without any, the topics equal those of the quiet runs whatever it loses. */
-import type { Owns } from '../service/service.js';
-import type { Comparison } from './comparison.js';
+import type { Owns } from '../service/service.ts';
+import type { Comparison } from './comparison.ts';
 
 /** The clients that count as the service. */
 export interface ServiceClients {

@@ -1,12 +1,12 @@
 /** Compares what each group and connection received with the quiet runs: messages received again, not yet, or never. */
-import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
-import { counted } from '../../base/text/words.js';
-import { isCommit, isCompacted, isJoin, isLeave, isJoinOrHeartbeat, succeeded, sum } from '../recording.js';
-import { SERVICE_LISTENER } from '../service/service.js';
-import { add, type Message, type Stored } from './account.js';
-import { naming, NOTICEABLE_MS, SILENCE_MS, timeOf, type Comparison, type Evidence } from './comparison.js';
-import { hasIdleTime } from './early-commits.js';
-import { isOfSameProgram, type Group, type Mark, type Receipt, type Run } from './groups.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.ts';
+import { counted } from '../../base/text/words.ts';
+import { isCommit, isCompacted, isJoin, isLeave, isJoinOrHeartbeat, succeeded, sum } from '../recording.ts';
+import { SERVICE_LISTENER } from '../service/service.ts';
+import { add, type Message, type Stored } from './account.ts';
+import { naming, NOTICEABLE_MS, SILENCE_MS, timeOf, type Comparison, type Evidence } from './comparison.ts';
+import { hasIdleTime } from './early-commits.ts';
+import { isOfSameProgram, type Group, type Mark, type Receipt, type Run } from './groups.ts';
 
 /** A member learns of a rebalance within this time. One that does no work for longer may be stuck. */
 const HEARTBEAT_MS = 3_000;

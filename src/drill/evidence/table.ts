@@ -1,9 +1,9 @@
 /** Builds the report's accounts: a small table of what each party wrote, received and committed in each test. */
-import { sum } from '../recording.js';
-import type { DrillAccount } from '../report.js';
-import type { Delivery, Sent } from './account.js';
-import type { Comparison } from './comparison.js';
-import type { Run } from './groups.js';
+import { sum } from '../recording.ts';
+import type { DrillAccount } from '../report.ts';
+import type { Delivery, Sent } from './account.ts';
+import type { Comparison } from './comparison.ts';
+import type { Run } from './groups.ts';
 
 const MAX_ROWS = 12;
 /** How the table names senders that are not Kafka clients, by the name of their call. */

@@ -1,8 +1,8 @@
 /** Compares the messages of each test and topic with the quiet runs, key by key. */
-import { counted } from '../../base/text/words.js';
-import { isTransactional, textIn } from '../recording.js';
-import type { Sent, Stored } from './account.js';
-import { naming, type Comparison, type Evidence } from './comparison.js';
+import { counted } from '../../base/text/words.ts';
+import { isTransactional, textIn } from '../recording.ts';
+import type { Sent, Stored } from './account.ts';
+import { naming, type Comparison, type Evidence } from './comparison.ts';
 
 const BE_IDEMPOTENT =
   'Make the producer idempotent (enable.idempotence=true, or idempotent: true in kafkajs), and leave retries to it.';

@@ -1,12 +1,12 @@
 /** Classifies each message that is missing from a topic: lost, still in flight, or unknown. */
-import { counted } from '../../base/text/words.js';
-import { isDiscarded, isTransactional, type Write } from '../recording.js';
-import { SERVICE_LISTENER } from '../service/service.js';
-import { contentOf, type Sent, type Stored } from './account.js';
-import { naming, NOTICEABLE_MS, timeOf, type Comparison, type Evidence } from './comparison.js';
-import { isOfSameProgram, type Group, type Receipt } from './groups.js';
-import type { Backlog } from './reading.js';
-import { numbersOf, type TopicComparison } from './topics.js';
+import { counted } from '../../base/text/words.ts';
+import { isDiscarded, isTransactional, type Write } from '../recording.ts';
+import { SERVICE_LISTENER } from '../service/service.ts';
+import { contentOf, type Sent, type Stored } from './account.ts';
+import { naming, NOTICEABLE_MS, timeOf, type Comparison, type Evidence } from './comparison.ts';
+import { isOfSameProgram, type Group, type Receipt } from './groups.ts';
+import type { Backlog } from './reading.ts';
+import { numbersOf, type TopicComparison } from './topics.ts';
 
 const USE_ACKS = 'Write with acks=all, and let the producer retry each write that fails.';
 /** A write error that no client retries. */

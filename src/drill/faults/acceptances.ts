@@ -2,10 +2,10 @@
  * Faults in which a share group member has done its work, but its acknowledgement has no effect. They expose duplicate
  * work.
  */
-import type { Fault } from './fault.js';
-import { hasAcceptedAgain } from './recovery.js';
-import { ACCEPTANCES } from '../places/request-kinds.js';
-import { succeeded, textIn } from '../recording.js';
+import type { Fault } from './fault.ts';
+import { hasAcceptedAgain } from './recovery.ts';
+import { ACCEPTANCES } from '../places/request-kinds.ts';
+import { succeeded, textIn } from '../recording.ts';
 
 export const acceptanceLost: Fault = {
   name: 'acceptance-lost',

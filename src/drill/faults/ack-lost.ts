@@ -1,7 +1,7 @@
 /** A write takes effect, and its connection closes before the response. It exposes duplicates. */
-import type { Fault } from './fault.js';
-import { hasWrittenAgain } from './recovery.js';
-import { acksAt, WRITES } from '../places/request-kinds.js';
+import type { Fault } from './fault.ts';
+import { hasWrittenAgain } from './recovery.ts';
+import { acksAt, WRITES } from '../places/request-kinds.ts';
 
 export const ackLost: Fault = {
   name: 'ack-lost',

@@ -1,13 +1,13 @@
 /** Shared by the service faults: catching the service while it processes a delivery, and waiting for a successor. */
-import { hasSettled } from '../../cluster/kafka/faults/group-faults.js';
-import { Date } from '../../base/time/real-time.js';
-import type { FaultContext } from './fault.js';
-import { createMeter, laterMomentsAt, thresholdOf, type Moment } from '../places/moments.js';
-import type { Instance } from '../service/service.js';
-import { WRITES, type PlaceRequests, type Occurrence } from '../places/request-kinds.js';
-import { memberOf } from '../service/supervisor.js';
-import { COMMIT_APIS, sum, textIn } from '../recording.js';
-import { groupsOf } from './delivery.js';
+import { hasSettled } from '../../cluster/kafka/faults/group-faults.ts';
+import { Date } from '../../base/time/real-time.ts';
+import type { FaultContext } from './fault.ts';
+import { createMeter, laterMomentsAt, thresholdOf, type Moment } from '../places/moments.ts';
+import type { Instance } from '../service/service.ts';
+import { WRITES, type PlaceRequests, type Occurrence } from '../places/request-kinds.ts';
+import { memberOf } from '../service/supervisor.ts';
+import { COMMIT_APIS, sum, textIn } from '../recording.ts';
+import { groupsOf } from './delivery.ts';
 
 export const POLL_INTERVAL_MS = 20;
 /** Time for the service to notice SIGTERM before the held request continues. */

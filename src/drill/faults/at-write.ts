@@ -2,13 +2,13 @@
  * The service is killed or stopped at a write, and restarted. That needs no group, so it reaches a service that only
  * writes, such as the relay of an outbox. It exposes what is marked as sent too early, and what is sent twice.
  */
-import { hasSignals } from '../../base/platform/system.js';
-import { Date } from '../../base/time/real-time.js';
-import type { Fault, FaultContext } from './fault.js';
-import { hasSuccessorIdled, hasWrittenAgain, hasWrittenSinceEnd } from './recovery.js';
-import type { Instance } from '../service/service.js';
-import { acksAt, WRITES } from '../places/request-kinds.js';
-import { NOTICE_MS, POLL_INTERVAL_MS } from './at-work.js';
+import { hasSignals } from '../../base/platform/system.ts';
+import { Date } from '../../base/time/real-time.ts';
+import type { Fault, FaultContext } from './fault.ts';
+import { hasSuccessorIdled, hasWrittenAgain, hasWrittenSinceEnd } from './recovery.ts';
+import type { Instance } from '../service/service.ts';
+import { acksAt, WRITES } from '../places/request-kinds.ts';
+import { NOTICE_MS, POLL_INTERVAL_MS } from './at-work.ts';
 
 const AT_WRITE = { requestKind: WRITES, isOptional: true, needsService: true, takesMs: 2_000 } as const;
 

@@ -1,9 +1,9 @@
 /** A commit gets NOT_COORDINATOR, and the next coordinator first loads the group. It exposes crashes at commits. */
-import type { RequestFault } from '../../cluster/kafka/faults/disturbed-requests.js';
-import type { Fault, FaultContext } from './fault.js';
-import { hasReadOn } from './recovery.js';
-import { COMMITS } from '../places/request-kinds.js';
-import { EPOCH_HEARTBEATS } from '../../kafka/protocol/member-apis.js';
+import type { RequestFault } from '../../cluster/kafka/faults/disturbed-requests.ts';
+import type { Fault, FaultContext } from './fault.ts';
+import { hasReadOn } from './recovery.ts';
+import { COMMITS } from '../places/request-kinds.ts';
+import { EPOCH_HEARTBEATS } from '../../kafka/protocol/member-apis.ts';
 
 const LOADING_MS = 500;
 /** Time for a client that has just found the coordinator to send its request there. */

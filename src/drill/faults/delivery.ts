@@ -1,10 +1,10 @@
 /**
  * Pauses the delivery between two messages. Otherwise a small test gets all at once, and has finished before the fault.
  */
-import type { Caught, FaultContext, FiredFault } from './fault.js';
-import { LATER_MOMENTS, type Moment } from '../places/moments.js';
-import type { PlaceRequests } from '../places/request-kinds.js';
-import { isJoinOrHeartbeat, textIn } from '../recording.js';
+import type { Caught, FaultContext, FiredFault } from './fault.ts';
+import { LATER_MOMENTS, type Moment } from '../places/moments.ts';
+import type { PlaceRequests } from '../places/request-kinds.ts';
+import { isJoinOrHeartbeat, textIn } from '../recording.ts';
 
 /** Time for the consumer to pass the first message on to the service. */
 const HANDING_MS = 50;

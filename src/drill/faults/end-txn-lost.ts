@@ -1,7 +1,7 @@
 /** A transaction is committed, and the connection closes before the response. It exposes work that is done twice. */
-import type { Fault } from './fault.js';
-import { hasResumedTransactions } from './recovery.js';
-import { TRANSACTION_COMMITS } from '../places/request-kinds.js';
+import type { Fault } from './fault.ts';
+import { hasResumedTransactions } from './recovery.ts';
+import { TRANSACTION_COMMITS } from '../places/request-kinds.ts';
 
 export const endTxnLost: Fault = {
   name: 'end-txn-lost',

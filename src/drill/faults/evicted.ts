@@ -1,8 +1,8 @@
 /** A member is removed from its group just before its commit. It exposes repeated work, and consumers that stop. */
-import type { Fault } from './fault.js';
-import { hasReadOn } from './recovery.js';
-import { COMMITS } from '../places/request-kinds.js';
-import { textIn } from '../recording.js';
+import type { Fault } from './fault.ts';
+import { hasReadOn } from './recovery.ts';
+import { COMMITS } from '../places/request-kinds.ts';
+import { textIn } from '../recording.ts';
 
 export const evicted: Fault = {
   name: 'evicted',

@@ -1,13 +1,13 @@
 /** The interface that each fault implements, and the context that it may use. Types only. */
-import type { CaughtRequest } from '../../kafka/broker/faults/fault-messages.js';
-import type { Cluster } from '../../cluster/cluster.js';
-import type { DisturbedRequests, RequestFault, RequestRecord } from '../../cluster/kafka/faults/disturbed-requests.js';
-import type { MetadataStore } from '../../metadata/store/metadata-store.js';
-import type { Moment } from '../places/moments.js';
-import type { Owns } from '../service/service.js';
-import type { RequestKind, PlaceRequests, Occurrence } from '../places/request-kinds.js';
-import type { Supervisor } from '../service/supervisor.js';
-import type { Aftermath, Hit } from '../recording.js';
+import type { CaughtRequest } from '../../kafka/broker/faults/fault-messages.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { DisturbedRequests, RequestFault, RequestRecord } from '../../cluster/kafka/faults/disturbed-requests.ts';
+import type { MetadataStore } from '../../metadata/store/metadata-store.ts';
+import type { Moment } from '../places/moments.ts';
+import type { Owns } from '../service/service.ts';
+import type { RequestKind, PlaceRequests, Occurrence } from '../places/request-kinds.ts';
+import type { Supervisor } from '../service/supervisor.ts';
+import type { Aftermath, Hit } from '../recording.ts';
 
 export interface Fault {
   readonly name: string;

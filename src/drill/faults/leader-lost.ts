@@ -1,8 +1,8 @@
 /** The leader is cut off from its followers, takes a write and dies. It exposes `acks=0` and `acks=1`. */
-import type { Fault } from './fault.js';
-import { hasWrittenAgain } from './recovery.js';
-import { WRITES } from '../places/request-kinds.js';
-import { withFollowers } from './replicas.js';
+import type { Fault } from './fault.ts';
+import { hasWrittenAgain } from './recovery.ts';
+import { WRITES } from '../places/request-kinds.ts';
+import { withFollowers } from './replicas.ts';
 
 /** Some clients retry an acknowledged write if the connection closes right after it, which would hide the loss. */
 const LAST_RESPONSE_MS = 150;

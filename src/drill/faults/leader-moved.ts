@@ -1,9 +1,9 @@
 /** One partition changes its leader just before a write. It exposes the handling of batches that fail in part. */
-import type { PartitionInfo } from '../../metadata/model.js';
-import type { Caught, Fault, FaultContext } from './fault.js';
-import { hasWrittenAgain } from './recovery.js';
-import { WRITES } from '../places/request-kinds.js';
-import { withFollowers } from './replicas.js';
+import type { PartitionInfo } from '../../metadata/model.ts';
+import type { Caught, Fault, FaultContext } from './fault.ts';
+import { hasWrittenAgain } from './recovery.ts';
+import { WRITES } from '../places/request-kinds.ts';
+import { withFollowers } from './replicas.ts';
 
 /** The number of polls, half a second in total, in which other brokers can respond to their parts of the same send. */
 const POLLS = 10;

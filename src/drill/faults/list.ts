@@ -1,31 +1,31 @@
 /** All faults, in the order in which a drill injects them. */
-import type { Fault } from './fault.js';
-import { acceptanceLost, lockExpired } from './acceptances.js';
-import { ackLost } from './ack-lost.js';
-import { killedAfterWrite, killedBeforeWrite, stoppedAtWrite } from './at-write.js';
-import { coordinatorMoved } from './coordinator-moved.js';
-import { endTxnLost } from './end-txn-lost.js';
-import { evicted } from './evicted.js';
-import { leaderLost } from './leader-lost.js';
-import { leaderMoved } from './leader-moved.js';
-import { offsetExpired } from './offset-expired.js';
-import { outage } from './outage.js';
-import { rebalance } from './rebalance.js';
-import { registryOutage } from './registry-outage.js';
-import { serviceDoubled } from './service-doubled.js';
-import { serviceFrozen } from './service-frozen.js';
+import type { Fault } from './fault.ts';
+import { acceptanceLost, lockExpired } from './acceptances.ts';
+import { ackLost } from './ack-lost.ts';
+import { killedAfterWrite, killedBeforeWrite, stoppedAtWrite } from './at-write.ts';
+import { coordinatorMoved } from './coordinator-moved.ts';
+import { endTxnLost } from './end-txn-lost.ts';
+import { evicted } from './evicted.ts';
+import { leaderLost } from './leader-lost.ts';
+import { leaderMoved } from './leader-moved.ts';
+import { offsetExpired } from './offset-expired.ts';
+import { outage } from './outage.ts';
+import { rebalance } from './rebalance.ts';
+import { registryOutage } from './registry-outage.ts';
+import { serviceDoubled } from './service-doubled.ts';
+import { serviceFrozen } from './service-frozen.ts';
 import {
   killedAfterCommit,
   killedAfterDelivery,
   killedBeforeAcceptance,
   killedBeforeCommit,
-} from './service-killed.js';
-import { serviceStopped } from './service-stopped.js';
-import { tombstone } from './tombstone.js';
-import { transactionExpired } from './transaction-expired.js';
-import { unreadable } from './unreadable.js';
-import { writeDenied } from './write-denied.js';
-import { writeRefused } from './write-refused.js';
+} from './service-killed.ts';
+import { serviceStopped } from './service-stopped.ts';
+import { tombstone } from './tombstone.ts';
+import { transactionExpired } from './transaction-expired.ts';
+import { unreadable } from './unreadable.ts';
+import { writeDenied } from './write-denied.ts';
+import { writeRefused } from './write-refused.ts';
 
 export const FAULTS: readonly Fault[] = [
   ackLost,

@@ -3,11 +3,11 @@
  * stuck at OFFSET_OUT_OF_RANGE, or jump to the end. Only a message that the group has finished is deleted, so nothing
  * need be lost.
  */
-import type { Caught, Fault } from './fault.js';
-import { hasReadOn } from './recovery.js';
-import { COMMITS, type PlaceRequests } from '../places/request-kinds.js';
-import { textIn } from '../recording.js';
-import { evicted } from './evicted.js';
+import type { Caught, Fault } from './fault.ts';
+import { hasReadOn } from './recovery.ts';
+import { COMMITS, type PlaceRequests } from '../places/request-kinds.ts';
+import { textIn } from '../recording.ts';
+import { evicted } from './evicted.ts';
 
 /**
  * The lowest committed offset at which the fault applies. A second message must remain, so that the consumer commits

@@ -1,8 +1,8 @@
 /** Writes fail for some seconds. It exposes delivery reports that nobody reads, and errors that are swallowed. */
-import type { Fault } from './fault.js';
-import { hasWrittenAgain } from './recovery.js';
-import { WRITES } from '../places/request-kinds.js';
-import { refusalAt } from './refusal.js';
+import type { Fault } from './fault.ts';
+import { hasWrittenAgain } from './recovery.ts';
+import { WRITES } from '../places/request-kinds.ts';
+import { refusalAt } from './refusal.ts';
 
 export const outage: Fault = {
   name: 'outage',

@@ -1,8 +1,8 @@
 /** Shared by the faults that write an unexpected message into each partition of a topic that a client reads. */
-import { plantings } from '../../cluster/kafka/report/call-log.js';
-import type { Aftermath } from '../recording.js';
-import type { FaultContext } from './fault.js';
-import { unusedKeys } from './unused-keys.js';
+import { plantings } from '../../cluster/kafka/report/call-log.ts';
+import type { Aftermath } from '../recording.ts';
+import type { FaultContext } from './fault.ts';
+import { unusedKeys } from './unused-keys.ts';
 
 /** Each partition gets one message for each value. */
 export async function plant(context: FaultContext, values: readonly (Uint8Array | null)[]): Promise<void> {

@@ -2,10 +2,10 @@
  * Delivery pauses after the first message until the group has rebalanced. It exposes the handling of revoked
  * partitions.
  */
-import type { Fault } from './fault.js';
-import { hasReadOn } from './recovery.js';
-import { GROUP_READS } from '../places/request-kinds.js';
-import { momentsOfPause, whilePaused } from './delivery.js';
+import type { Fault } from './fault.ts';
+import { hasReadOn } from './recovery.ts';
+import { GROUP_READS } from '../places/request-kinds.ts';
+import { momentsOfPause, whilePaused } from './delivery.ts';
 
 export const rebalance: Fault = {
   name: 'rebalance',

@@ -2,7 +2,7 @@
  * Checks whether a client recovered from a fault while the test still ran. A test that ends earlier has checked
  * nothing.
  */
-import { finishedBy, isCommit, succeeded, textIn, writesOf, type Aftermath } from '../recording.js';
+import { finishedBy, isCommit, succeeded, textIn, writesOf, type Aftermath } from '../recording.ts';
 
 /** Within this time after its start, a successor would have picked up the remaining work. */
 const IDLE_MS = 1_000;

@@ -1,6 +1,6 @@
 /** How Kafka temporarily refuses a write, which depends on the producer's `acks`. */
-import type { Disturbance } from './fault.js';
-import { acksAt, type PlaceRequests } from '../places/request-kinds.js';
+import type { Disturbance } from './fault.ts';
+import { acksAt, type PlaceRequests } from '../places/request-kinds.ts';
 
 export function refusalAt(placeRequests: PlaceRequests): Disturbance {
   const acks = acksAt(placeRequests);

@@ -2,12 +2,12 @@
  * The schema registry fails when a consumer first needs it. It exposes consumers that take that for a bad message.
  * A lookup names no Kafka client, so the outage begins with the delivery that leads to it.
  */
-import type { DisturbedRegistry } from '../../cluster/kafka/faults/registry-disturbances.js';
-import { LOOKUPS } from '../../kafka/registry/faults.js';
-import { Date } from '../../base/time/real-time.js';
-import { READS_WITH_LOOKUPS } from '../places/request-kinds.js';
-import { POLL_INTERVAL_MS } from './at-work.js';
-import type { Caught, Fault, FaultContext, FiredFault } from './fault.js';
+import type { DisturbedRegistry } from '../../cluster/kafka/faults/registry-disturbances.ts';
+import { LOOKUPS } from '../../kafka/registry/faults.ts';
+import { Date } from '../../base/time/real-time.ts';
+import { READS_WITH_LOOKUPS } from '../places/request-kinds.ts';
+import { POLL_INTERVAL_MS } from './at-work.ts';
+import type { Caught, Fault, FaultContext, FiredFault } from './fault.ts';
 
 /** Confluent's clients try a lookup four times, within up to seven seconds. */
 const RETRIES = { attempts: 4, withinMs: 8_000 };

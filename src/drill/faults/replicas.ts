@@ -1,6 +1,6 @@
 /** Adds followers before a leader fault, since tests often create topics with one replica, unlike production. */
-import type { PartitionInfo } from '../../metadata/model.js';
-import type { Caught, FaultContext } from './fault.js';
+import type { PartitionInfo } from '../../metadata/model.ts';
+import type { Caught, FaultContext } from './fault.ts';
 
 const REPLICAS = 3;
 const POLL_INTERVAL_MS = 10;

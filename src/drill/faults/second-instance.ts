@@ -1,14 +1,14 @@
 /**
  * Starts a second instance of the service beside the first. If the service cannot run twice, the fault does not count.
  */
-import type { CaughtRequest } from '../../kafka/broker/faults/fault-messages.js';
-import { Date } from '../../base/time/real-time.js';
-import type { FaultContext } from './fault.js';
-import type { Instance } from '../service/service.js';
-import { EPOCH_HEARTBEATS } from '../../kafka/protocol/member-apis.js';
-import { textIn } from '../recording.js';
-import { seconds } from '../words.js';
-import { expectMember } from './at-work.js';
+import type { CaughtRequest } from '../../kafka/broker/faults/fault-messages.ts';
+import { Date } from '../../base/time/real-time.ts';
+import type { FaultContext } from './fault.ts';
+import type { Instance } from '../service/service.ts';
+import { EPOCH_HEARTBEATS } from '../../kafka/protocol/member-apis.ts';
+import { textIn } from '../recording.ts';
+import { seconds } from '../words.ts';
+import { expectMember } from './at-work.ts';
 
 /** Time for a second instance to send its join request, in addition to twice the first instance's start time. */
 const JOINING_MS = 5_000;

@@ -1,11 +1,11 @@
 /** Delivery pauses until a second instance has joined the group. It exposes state that only one instance has. */
-import type { CaughtRequest } from '../../kafka/broker/faults/fault-messages.js';
-import type { Fault } from './fault.js';
-import { hasReadOn } from './recovery.js';
-import { GROUP_READS } from '../places/request-kinds.js';
-import { textIn } from '../recording.js';
-import { momentsOfPause, whilePaused } from './delivery.js';
-import { joinSecond } from './second-instance.js';
+import type { CaughtRequest } from '../../kafka/broker/faults/fault-messages.ts';
+import type { Fault } from './fault.ts';
+import { hasReadOn } from './recovery.ts';
+import { GROUP_READS } from '../places/request-kinds.ts';
+import { textIn } from '../recording.ts';
+import { momentsOfPause, whilePaused } from './delivery.ts';
+import { joinSecond } from './second-instance.ts';
 
 /** The request fields by which Kafka recognizes a new client as the successor of an old one, which it then fences. */
 const IDENTITIES = {

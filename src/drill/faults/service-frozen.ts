@@ -1,12 +1,12 @@
 /** The service stands still until a second instance has its partitions, and then goes on. It exposes missing fences. */
-import { hasSignals } from '../../base/platform/system.js';
-import { Date } from '../../base/time/real-time.js';
-import type { Fault, FaultContext } from './fault.js';
-import { hasWorkedOn } from './recovery.js';
-import type { Instance } from '../service/service.js';
-import { GROUP_READS } from '../places/request-kinds.js';
-import { atWork, markWork, momentsOfWork } from './at-work.js';
-import { joinSecond } from './second-instance.js';
+import { hasSignals } from '../../base/platform/system.ts';
+import { Date } from '../../base/time/real-time.ts';
+import type { Fault, FaultContext } from './fault.ts';
+import { hasWorkedOn } from './recovery.ts';
+import type { Instance } from '../service/service.ts';
+import { GROUP_READS } from '../places/request-kinds.ts';
+import { atWork, markWork, momentsOfWork } from './at-work.ts';
+import { joinSecond } from './second-instance.ts';
 
 /** How long to wait for work from the second instance, which may find nothing to do. */
 const IDLE_MS = 1_500;

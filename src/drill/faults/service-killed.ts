@@ -1,9 +1,9 @@
 /** The service gets SIGKILL at one of four moments, and is restarted. It exposes work that is lost or done twice. */
-import type { Fault, FaultContext, FiredFault } from './fault.js';
-import { hasAcceptedAgain, hasNothingLeft, hasWorkedOn } from './recovery.js';
-import { ACCEPTANCES, COMMITS, GROUP_READS, type PlaceRequests } from '../places/request-kinds.js';
-import { textIn, writesOf } from '../recording.js';
-import { atWork, markWork, momentsOfWork, restart } from './at-work.js';
+import type { Fault, FaultContext, FiredFault } from './fault.ts';
+import { hasAcceptedAgain, hasNothingLeft, hasWorkedOn } from './recovery.ts';
+import { ACCEPTANCES, COMMITS, GROUP_READS, type PlaceRequests } from '../places/request-kinds.ts';
+import { textIn, writesOf } from '../recording.ts';
+import { atWork, markWork, momentsOfWork, restart } from './at-work.ts';
 
 const KILLED = {
   needsService: true,

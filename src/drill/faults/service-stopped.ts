@@ -1,11 +1,11 @@
 /**
  * The service gets SIGTERM while it is at work, and is restarted. It exposes a shutdown that commits unfinished work.
  */
-import { hasSignals } from '../../base/platform/system.js';
-import type { Fault } from './fault.js';
-import { hasWorkedOn } from './recovery.js';
-import { GROUP_READS } from '../places/request-kinds.js';
-import { atWork, markWork, momentsOfWork, NOTICE_MS, restart } from './at-work.js';
+import { hasSignals } from '../../base/platform/system.ts';
+import type { Fault } from './fault.ts';
+import { hasWorkedOn } from './recovery.ts';
+import { GROUP_READS } from '../places/request-kinds.ts';
+import { atWork, markWork, momentsOfWork, NOTICE_MS, restart } from './at-work.ts';
 
 export const serviceStopped: Fault = {
   name: 'service-stopped',

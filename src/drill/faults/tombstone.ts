@@ -1,8 +1,8 @@
 /** A compacted topic that a client reads gets a new key without a value. It exposes crashes on null. */
-import type { Fault } from './fault.js';
-import { READS } from '../places/request-kinds.js';
-import { isCompacted } from '../recording.js';
-import { hasComePastPlanted, plant } from './planting.js';
+import type { Fault } from './fault.ts';
+import { READS } from '../places/request-kinds.ts';
+import { isCompacted } from '../recording.ts';
+import { hasComePastPlanted, plant } from './planting.ts';
 
 export const tombstone: Fault = {
   name: 'tombstone',

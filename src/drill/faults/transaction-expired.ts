@@ -1,7 +1,7 @@
 /** A transaction outlasts its timeout and is aborted just before its commit. It exposes input that is skipped. */
-import type { Fault } from './fault.js';
-import { hasResumedTransactions } from './recovery.js';
-import { TRANSACTION_COMMITS } from '../places/request-kinds.js';
+import type { Fault } from './fault.ts';
+import { hasResumedTransactions } from './recovery.ts';
+import { TRANSACTION_COMMITS } from '../places/request-kinds.ts';
 
 export const transactionExpired: Fault = {
   name: 'transaction-expired',

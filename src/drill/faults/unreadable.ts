@@ -1,7 +1,7 @@
 /** A topic that a client reads gets messages that nobody can decode. It exposes consumers that hang or crash there. */
-import { READS } from '../places/request-kinds.js';
-import type { Fault } from './fault.js';
-import { hasComePastPlanted, plant } from './planting.js';
+import { READS } from '../places/request-kinds.ts';
+import type { Fault } from './fault.ts';
+import { hasComePastPlanted, plant } from './planting.ts';
 
 /** A value that is neither UTF-8 nor JSON, and names no schema. */
 const GARBLED = Uint8Array.of(0xff, 0xfe, 0x80, 0x7b);

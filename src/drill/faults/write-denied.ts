@@ -2,9 +2,9 @@
  * One write gets an error that clients do not retry. It stands in for an outage that outlasts the delivery timeout,
  * which is minutes by default. It is optional, since a service may rightly stop at such an error.
  */
-import type { Fault } from './fault.js';
-import { hasWrittenAgain } from './recovery.js';
-import { acksAt, WRITES } from '../places/request-kinds.js';
+import type { Fault } from './fault.ts';
+import { hasWrittenAgain } from './recovery.ts';
+import { acksAt, WRITES } from '../places/request-kinds.ts';
 
 export const writeDenied: Fault = {
   name: 'write-denied',

@@ -1,8 +1,8 @@
 /** One write gets a retriable error, and later ones pass. It exposes a changed order, and missing retries. */
-import type { Caught, Fault, FaultContext } from './fault.js';
-import { hasWrittenAgain } from './recovery.js';
-import { WRITES } from '../places/request-kinds.js';
-import { refusalAt } from './refusal.js';
+import type { Caught, Fault, FaultContext } from './fault.ts';
+import { hasWrittenAgain } from './recovery.ts';
+import { WRITES } from '../places/request-kinds.ts';
+import { refusalAt } from './refusal.ts';
 
 /** Time for the client to send its next writes, which then overtake the refused one. */
 const DELAY_MS = 150;

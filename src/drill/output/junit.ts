@@ -1,8 +1,8 @@
 /** The report of a drill as JUnit XML, which CI systems show. Each place is a test case. */
-import { printable } from '../../base/text/printable.js';
-import { fails, hasRunItsCourse, whyInconclusive } from '../verdicts/gate.js';
-import { failureLines } from './report-text.js';
-import type { DrillReport, DrillResult } from '../report.js';
+import { printable } from '../../base/text/printable.ts';
+import { fails, hasRunItsCourse, whyInconclusive } from '../verdicts/gate.ts';
+import { failureLines } from './report-text.ts';
+import type { DrillReport, DrillResult } from '../report.ts';
 
 type Kind = 'failure' | 'error' | 'skipped' | 'system-out';
 

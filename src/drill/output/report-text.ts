@@ -1,10 +1,10 @@
 /** The report of a drill for people: each failure explained, a line for each other fault, findings and a summary. */
-import { printable } from '../../base/text/printable.js';
-import { counted } from '../../base/text/words.js';
-import { fails, hasRunItsCourse, whyInconclusive } from '../verdicts/gate.js';
-import type { DrillAccount, DrillOutcome, DrillReport, DrillResult } from '../report.js';
-import { isBroken } from '../verdicts/verdict.js';
-import { roughly, seconds } from '../words.js';
+import { printable } from '../../base/text/printable.ts';
+import { counted } from '../../base/text/words.ts';
+import { fails, hasRunItsCourse, whyInconclusive } from '../verdicts/gate.ts';
+import type { DrillAccount, DrillOutcome, DrillReport, DrillResult } from '../report.ts';
+import { isBroken } from '../verdicts/verdict.ts';
+import { roughly, seconds } from '../words.ts';
 
 type Paint = Readonly<Record<'red' | 'green' | 'yellow' | 'bold', (text: string) => string>>;
 

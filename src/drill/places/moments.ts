@@ -1,7 +1,7 @@
 /** The moments at which a fault can strike: the first message of its place, a middle one, or the last. */
-import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
-import type { RequestKind, PlaceRequests } from './request-kinds.js';
-import { sum } from '../recording.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.ts';
+import type { RequestKind, PlaceRequests } from './request-kinds.ts';
+import { sum } from '../recording.ts';
 
 export const LATER_MOMENTS = ['middle', 'last'] as const;
 export type Moment = 'first' | (typeof LATER_MOMENTS)[number];

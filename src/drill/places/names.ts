@@ -2,7 +2,7 @@
  * Recognizes clients, topics and groups from one run to the next, although many tests make up new names each time. A
  * name that both quiet runs used stands for itself. Any other gets a pattern, such as `orders-*`.
  */
-import { fits } from '../../base/text/wildcards.js';
+import { fits } from '../../base/text/wildcards.ts';
 
 /**
  * Matches the stable prefix of a name. Only words that begin with a letter count, since dates and counters can be equal

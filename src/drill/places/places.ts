@@ -2,10 +2,10 @@
  * Where a fault strikes, and the text that names it: `FAULT[:CLIENT[:SUBJECT[:TEST][/PARTITION][@OFFSET]]]`. `@middle`
  * and `@last` are moments.
  */
-import { invalid } from '../../base/errors/errors.js';
-import { unknownName } from '../../base/input/known-names.js';
-import { LATER_MOMENTS, type Moment } from './moments.js';
-import { fits } from '../../base/text/wildcards.js';
+import { invalid } from '../../base/errors/errors.ts';
+import { unknownName } from '../../base/input/known-names.ts';
+import { LATER_MOMENTS, type Moment } from './moments.ts';
+import { fits } from '../../base/text/wildcards.ts';
 
 export interface Place {
   /** A label of `names.ts`, like `subject`. */

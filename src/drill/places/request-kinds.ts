@@ -1,7 +1,7 @@
 /** The kinds of requests at which faults strike, and where a quiet run has them. */
-import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
-import type { Acknowledged } from '../../kafka/broker/share/deliveries.js';
-import type { TopicInfo } from '../../metadata/model.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.ts';
+import type { Acknowledged } from '../../kafka/broker/share/deliveries.ts';
+import type { TopicInfo } from '../../metadata/model.ts';
 import {
   COMMIT_APIS,
   finishedBy,
@@ -11,7 +11,7 @@ import {
   textIn,
   writesOf,
   type Recording,
-} from '../recording.js';
+} from '../recording.ts';
 
 /** What one request did with one topic, group or transactional id. */
 export interface Occurrence {

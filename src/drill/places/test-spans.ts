@@ -1,8 +1,8 @@
 /** Which test a request belongs to, and what stands for a test in the id of a place. */
 import { createHash } from 'node:crypto';
-import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
-import { createLabeller, labelOf, type Naming } from './names.js';
-import type { TestSpan, Recording } from '../recording.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.ts';
+import { createLabeller, labelOf, type Naming } from './names.ts';
+import type { TestSpan, Recording } from '../recording.ts';
 
 const MAX_KEY_LENGTH = 100;
 

@@ -1,8 +1,8 @@
 /** Lists what a drill did not try, so that nobody overrates a pass. */
-import { counted } from '../../base/text/words.js';
-import type { Options } from '../options.js';
-import { testOfStep, type Plan, type Step } from './plan.js';
-import { byTest } from '../places/test-spans.js';
+import { counted } from '../../base/text/words.ts';
+import type { Options } from '../options.ts';
+import { testOfStep, type Plan, type Step } from './plan.ts';
+import { byTest } from '../places/test-spans.ts';
 
 const OF_SERVICE = 'service-killed, service-stopped, service-doubled and service-frozen';
 

@@ -1,14 +1,14 @@
 /** Finds the places of all faults in the records of the quiet runs, and keeps those that the user has chosen. */
-import { invalid } from '../../base/errors/errors.js';
-import type { Fault } from '../faults/fault.js';
-import { laterMomentsAt, requestAt } from '../places/moments.js';
-import { createLabeller, labelOf, recordNaming, type Naming } from '../places/names.js';
-import { fits } from '../../base/text/wildcards.js';
-import { covers, idOf, isExactly, type Choice, type Place } from '../places/places.js';
-import type { Owns } from '../service/service.js';
-import type { RequestKind, PlaceRequests, Occurrence } from '../places/request-kinds.js';
-import { byTest, keysOfTests, testNameAt, timeOfWork } from '../places/test-spans.js';
-import { textIn, type Recording } from '../recording.js';
+import { invalid } from '../../base/errors/errors.ts';
+import type { Fault } from '../faults/fault.ts';
+import { laterMomentsAt, requestAt } from '../places/moments.ts';
+import { createLabeller, labelOf, recordNaming, type Naming } from '../places/names.ts';
+import { fits } from '../../base/text/wildcards.ts';
+import { covers, idOf, isExactly, type Choice, type Place } from '../places/places.ts';
+import type { Owns } from '../service/service.ts';
+import type { RequestKind, PlaceRequests, Occurrence } from '../places/request-kinds.ts';
+import { byTest, keysOfTests, testNameAt, timeOfWork } from '../places/test-spans.ts';
+import { textIn, type Recording } from '../recording.ts';
 
 export type QuietRuns = readonly [Recording, Recording];
 export type Namings = Readonly<Record<'client' | 'test' | RequestKind['subject'], Naming>>;

@@ -1,9 +1,9 @@
 /** Which places of a plan this drill tries, in which order, and how long that takes. */
-import { FAULTS } from '../faults/list.js';
-import { LATER_MOMENTS } from '../places/moments.js';
-import type { Options } from '../options.js';
-import { idOf } from '../places/places.js';
-import type { Plan, Step } from './plan.js';
+import { FAULTS } from '../faults/list.ts';
+import { LATER_MOMENTS } from '../places/moments.ts';
+import type { Options } from '../options.ts';
+import { idOf } from '../places/places.ts';
+import type { Plan, Step } from './plan.ts';
 
 /** Time for a reset, for collecting the recorded requests, and for a client's first retry. */
 const RUN_OVERHEAD_MS = 500;

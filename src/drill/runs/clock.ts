@@ -1,5 +1,5 @@
 /** A clock that stands still while the machine sleeps, or while the process is stopped. */
-import { clearTimeout, Date, setTimeout } from '../../base/time/real-time.js';
+import { clearTimeout, Date, setTimeout } from '../../base/time/real-time.ts';
 
 const TICK_MS = 500;
 /** A longer gap between timer ticks counts as sleep. Even an overloaded machine runs a timer within this time. */

@@ -1,8 +1,8 @@
 /** Decodes the recorded keys that have a schema in the registry. The record has them in hexadecimal. */
-import type { Cluster } from '../../cluster/cluster.js';
-import { kafkaInternals } from '../../cluster/kafka/internals.js';
-import { decodedJson } from '../../base/text/exact-json.js';
-import { writesOf, type Recording } from '../recording.js';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { kafkaInternals } from '../../cluster/kafka/internals.ts';
+import { decodedJson } from '../../base/text/exact-json.ts';
+import { writesOf, type Recording } from '../recording.ts';
 
 type Keyed = Required<Pick<Recording, 'requests' | 'calls'>>;
 
@@ -43,7 +43,7 @@ async function decodeAll(cluster: Cluster, keys: readonly string[]): Promise<Map
   const texts = new Map<string, string>();
   const ask = kafkaInternals.get(cluster)?.registry.reach();
   if (ask === undefined) return texts;
-  const { SchemaCodec } = await import('../../kafka/registry/codec.js');
+  const { SchemaCodec } = await import('../../kafka/registry/codec.ts');
   const codec = new SchemaCodec(ask);
   for (const key of keys) {
     const decoded = await codec.decode(Buffer.from(key.slice('0x'.length), 'hex'), null, '');

@@ -1,24 +1,24 @@
 /** Injects one fault in one run: disturbs the requests at the fault's place, and records when it struck. */
-import { must } from '../../base/errors/assert.js';
-import type { CaughtRequest } from '../../kafka/broker/faults/fault-messages.js';
-import type { Cluster } from '../../cluster/cluster.js';
-import type { RequestFault, RequestRecord } from '../../cluster/kafka/faults/disturbed-requests.js';
-import { ClusterError } from '../../base/errors/errors.js';
-import { Date } from '../../base/time/real-time.js';
-import type { MetadataStore } from '../../metadata/store/metadata-store.js';
-import { MAX_DELAY_MS } from '../../consensus/client/start-options.js';
-import type { Caught, FaultContext, FiredFault, RecordedCluster, Disturbance } from '../faults/fault.js';
-import { createMeter, thresholdOf, type Moment } from '../places/moments.js';
-import { createLabeller, labelOf } from '../places/names.js';
-import { labellerFor, labellerInTest, type Namings, type Step } from '../plan/plan.js';
-import type { Owns, Service } from '../service/service.js';
-import type { PlaceRequests, Occurrence } from '../places/request-kinds.js';
-import { sleep } from '../../base/time/sleep.js';
-import { Supervisor } from '../service/supervisor.js';
-import type { TestMarks } from './test-marks.js';
-import { timeOfWork } from '../places/test-spans.js';
-import type { TopicWatch } from './topic-watch.js';
-import type { Hit } from '../recording.js';
+import { must } from '../../base/errors/assert.ts';
+import type { CaughtRequest } from '../../kafka/broker/faults/fault-messages.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { RequestFault, RequestRecord } from '../../cluster/kafka/faults/disturbed-requests.ts';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { Date } from '../../base/time/real-time.ts';
+import type { MetadataStore } from '../../metadata/store/metadata-store.ts';
+import { MAX_DELAY_MS } from '../../consensus/client/start-options.ts';
+import type { Caught, FaultContext, FiredFault, RecordedCluster, Disturbance } from '../faults/fault.ts';
+import { createMeter, thresholdOf, type Moment } from '../places/moments.ts';
+import { createLabeller, labelOf } from '../places/names.ts';
+import { labellerFor, labellerInTest, type Namings, type Step } from '../plan/plan.ts';
+import type { Owns, Service } from '../service/service.ts';
+import type { PlaceRequests, Occurrence } from '../places/request-kinds.ts';
+import { sleep } from '../../base/time/sleep.ts';
+import { Supervisor } from '../service/supervisor.ts';
+import type { TestMarks } from './test-marks.ts';
+import { timeOfWork } from '../places/test-spans.ts';
+import type { TopicWatch } from './topic-watch.ts';
+import type { Hit } from '../recording.ts';
 
 /** A Fetch that already waits at a broker escapes a new disturbance. Clients let it wait for 500 ms by default. */
 const WAITING_FETCH_MS = 600;

@@ -1,22 +1,22 @@
 /** Runs the user's test once, with or without a fault, on a cluster in its initial state. */
-import type { Finding } from '../../kafka/broker/findings/findings.js';
-import type { Cluster } from '../../cluster/cluster.js';
-import type { Baseline } from '../../cluster/kafka/cluster.js';
-import { kafkaInternals } from '../../cluster/kafka/internals.js';
-import { ClusterError, invalid } from '../../base/errors/errors.js';
-import type { TopicInfo } from '../../metadata/model.js';
-import { Date } from '../../base/time/real-time.js';
-import type { WakingClock } from './clock.js';
-import { withDecodedKeys } from './decoded-keys.js';
-import type { RecordedCluster } from '../faults/fault.js';
-import { Injection, type Assignment } from './injection.js';
-import { idOfStep } from '../plan/schedule.js';
-import type { Service } from '../service/service.js';
-import { sleep } from '../../base/time/sleep.js';
-import type { TestMarks } from './test-marks.js';
-import { TopicWatch } from './topic-watch.js';
-import { hasOpenTransaction, isCompacted, lastProgressAt, type Recording } from '../recording.js';
-import type { Trial } from '../verdicts/verdict.js';
+import type { Finding } from '../../kafka/broker/findings/findings.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { Baseline } from '../../cluster/kafka/cluster.ts';
+import { kafkaInternals } from '../../cluster/kafka/internals.ts';
+import { ClusterError, invalid } from '../../base/errors/errors.ts';
+import type { TopicInfo } from '../../metadata/model.ts';
+import { Date } from '../../base/time/real-time.ts';
+import type { WakingClock } from './clock.ts';
+import { withDecodedKeys } from './decoded-keys.ts';
+import type { RecordedCluster } from '../faults/fault.ts';
+import { Injection, type Assignment } from './injection.ts';
+import { idOfStep } from '../plan/schedule.ts';
+import type { Service } from '../service/service.ts';
+import { sleep } from '../../base/time/sleep.ts';
+import type { TestMarks } from './test-marks.ts';
+import { TopicWatch } from './topic-watch.ts';
+import { hasOpenTransaction, isCompacted, lastProgressAt, type Recording } from '../recording.ts';
+import type { Trial } from '../verdicts/verdict.ts';
 
 /** A running cluster, and the test that uses it. */
 export interface TestEnvironment {

@@ -1,8 +1,8 @@
 /** Records when the tests on one cluster begin and end, as their launchers report it. */
-import { printable } from '../../base/text/printable.js';
-import { Date } from '../../base/time/real-time.js';
-import { innermostOf } from '../places/test-spans.js';
-import type { TestSpan } from '../recording.js';
+import { printable } from '../../base/text/printable.ts';
+import { Date } from '../../base/time/real-time.ts';
+import { innermostOf } from '../places/test-spans.ts';
+import type { TestSpan } from '../recording.ts';
 
 /** Test names are truncated, since a parametrised name may contain a whole message. */
 const MAX_NAME_LENGTH = 300;

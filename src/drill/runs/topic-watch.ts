@@ -1,6 +1,6 @@
 /** Follows the creation of topics during one run, since a test may delete them before it ends. */
-import type { TopicInfo } from '../../metadata/model.js';
-import type { MetadataStore } from '../../metadata/store/metadata-store.js';
+import type { TopicInfo } from '../../metadata/model.ts';
+import type { MetadataStore } from '../../metadata/store/metadata-store.ts';
 
 export class TopicWatch {
   /** In the order of their creation, with their latest settings. */

@@ -1,9 +1,9 @@
 /** The instances of the user's service on one cluster: starts them, waits until the first is ready, and ends them. */
-import type { ArrivedRequest } from '../../kafka/broker/faults/recorded-requests.js';
-import type { Cluster } from '../../cluster/cluster.js';
-import { Date } from '../../base/time/real-time.js';
-import { sleep } from '../../base/time/sleep.js';
-import { seconds } from '../words.js';
+import type { ArrivedRequest } from '../../kafka/broker/faults/recorded-requests.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import { Date } from '../../base/time/real-time.ts';
+import { sleep } from '../../base/time/sleep.ts';
+import { seconds } from '../words.ts';
 
 export const SERVICE_LISTENER = 'CONCLAVE_SERVICE';
 const POLL_INTERVAL_MS = 25;

@@ -1,11 +1,11 @@
 /** Ends and replaces instances of the service in a run with a fault, as an orchestrator does in production. */
-import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
-import type { Cluster } from '../../cluster/cluster.js';
-import type { RequestRecord } from '../../cluster/kafka/faults/disturbed-requests.js';
-import { Date } from '../../base/time/real-time.js';
-import type { Instance, Owns, Service } from './service.js';
-import { textIn, type Hit } from '../recording.js';
-import { seconds } from '../words.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { RequestRecord } from '../../cluster/kafka/faults/disturbed-requests.ts';
+import { Date } from '../../base/time/real-time.ts';
+import type { Instance, Owns, Service } from './service.ts';
+import { textIn, type Hit } from '../recording.ts';
+import { seconds } from '../words.ts';
 
 const MAX_RESTARTS = 3;
 /** The time between SIGTERM and SIGKILL, the same as for `docker stop`. */

@@ -2,11 +2,11 @@
  * Finds the first event after the fault that the quiet run did not have. It counts messages per topic, and never
  * requests, partitions, times or each group member's share, since those differ by chance.
  */
-import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
-import { counted } from '../../base/text/words.js';
-import { add } from '../evidence/account.js';
-import { createLabeller, labelOf } from '../places/names.js';
-import type { Namings } from '../plan/plan.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.ts';
+import { counted } from '../../base/text/words.ts';
+import { add } from '../evidence/account.ts';
+import { createLabeller, labelOf } from '../places/names.ts';
+import type { Namings } from '../plan/plan.ts';
 import {
   lastingWrites,
   succeeded,
@@ -16,9 +16,9 @@ import {
   type Hit,
   type Recording,
   type Write,
-} from '../recording.js';
-import { EPOCH_HEARTBEATS } from '../../kafka/protocol/member-apis.js';
-import { errorOf, momentOf } from './events.js';
+} from '../recording.ts';
+import { EPOCH_HEARTBEATS } from '../../kafka/protocol/member-apis.ts';
+import { errorOf, momentOf } from './events.ts';
 
 export interface Difference {
   readonly text: string;

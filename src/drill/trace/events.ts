@@ -1,8 +1,8 @@
 /** Describes one request for a trace: its kind, its line of text, and whether its bodies may be shown. */
-import type { ClientRequest, DeliveredRange } from '../../kafka/broker/faults/recorded-requests.js';
-import { counted } from '../../base/text/words.js';
-import { isLeave, textIn, writesOf, type Recording } from '../recording.js';
-import type { EventKind, TraceEvent } from './model.js';
+import type { ClientRequest, DeliveredRange } from '../../kafka/broker/faults/recorded-requests.ts';
+import { counted } from '../../base/text/words.ts';
+import { isLeave, textIn, writesOf, type Recording } from '../recording.ts';
+import type { EventKind, TraceEvent } from './model.ts';
 
 export type Hide = (text: string) => string;
 

@@ -2,11 +2,11 @@
  * What the test itself did, for a lane of its own: its beginning, its calls of the helpers, and the starts of its
  * service.
  */
-import type { HelperCall } from '../../cluster/kafka/report/call-log.js';
-import { counted } from '../../base/text/words.js';
-import type { Recording } from '../recording.js';
-import { keysText, type Hide } from './events.js';
-import type { TraceEvent } from './model.js';
+import type { HelperCall } from '../../cluster/kafka/report/call-log.ts';
+import { counted } from '../../base/text/words.ts';
+import type { Recording } from '../recording.ts';
+import { keysText, type Hide } from './events.ts';
+import type { TraceEvent } from './model.ts';
 
 /** Times are milliseconds since 1970. */
 export type TestEvent = Pick<TraceEvent, 'at' | 'ms' | 'kind' | 'api' | 'text'>;

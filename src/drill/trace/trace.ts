@@ -1,14 +1,14 @@
 /** Turns recorded requests into a trace. Every string that a user has chosen passes through `hide`. */
-import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.js';
-import { createLabeller } from '../places/names.js';
-import type { DrillResult } from '../report.js';
-import { SERVICE_LISTENER } from '../service/service.js';
-import type { Hit, Recording } from '../recording.js';
-import type { Background, Trial } from '../verdicts/verdict.js';
-import { firstDifference } from './difference.js';
-import { bodiesOf, createKeyFinder, isIdle, kindOf, momentOf, textOf, type FindKeys, type Hide } from './events.js';
-import { testEventsOf } from './test-events.js';
-import type { Heading, Lane, Mark, Trace, TraceEvent } from './model.js';
+import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.ts';
+import { createLabeller } from '../places/names.ts';
+import type { DrillResult } from '../report.ts';
+import { SERVICE_LISTENER } from '../service/service.ts';
+import type { Hit, Recording } from '../recording.ts';
+import type { Background, Trial } from '../verdicts/verdict.ts';
+import { firstDifference } from './difference.ts';
+import { bodiesOf, createKeyFinder, isIdle, kindOf, momentOf, textOf, type FindKeys, type Hide } from './events.ts';
+import { testEventsOf } from './test-events.ts';
+import type { Heading, Lane, Mark, Trace, TraceEvent } from './model.ts';
 
 /** The requests of one run at one cluster. */
 export type TracedRun = Pick<Recording, 'requests' | 'endedAt' | 'isCut' | 'tests' | 'calls' | 'serviceStarts'>;

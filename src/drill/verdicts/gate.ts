@@ -2,10 +2,10 @@
  * Decides which results fail a drill. Flaky tests, known failures and effects that at-least-once delivery permits may
  * be excused.
  */
-import type { KnownFailures } from './known.js';
-import type { Options } from '../options.js';
-import type { DrillReport, DrillResult } from '../report.js';
-import { isBroken } from './verdict.js';
+import type { KnownFailures } from './known.ts';
+import type { Options } from '../options.ts';
+import type { DrillReport, DrillResult } from '../report.ts';
+import { isBroken } from './verdict.ts';
 
 interface Rules {
   readonly failOn: Options['failOn'];

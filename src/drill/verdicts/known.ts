@@ -1,8 +1,8 @@
 /** Matches the lines of known failures to places. A line must match on every machine, and after a library upgrade. */
-import { FAULTS } from '../faults/list.js';
-import { fits } from '../../base/text/wildcards.js';
-import { covers, isExactly, readChoice, type Choice } from '../places/places.js';
-import type { DrillResult } from '../report.js';
+import { FAULTS } from '../faults/list.ts';
+import { fits } from '../../base/text/wildcards.ts';
+import { covers, isExactly, readChoice, type Choice } from '../places/places.ts';
+import type { DrillResult } from '../report.ts';
 
 const NAMES = FAULTS.map(({ name }) => name);
 /** Matches a trailing comment. An id may contain `#` too, as in `orders-*#2`, but rarely after a space. */

@@ -1,7 +1,7 @@
 /** Why a run without a fault shows that the test cannot be drilled. */
-import type { Recording } from '../recording.js';
-import type { Trial } from './verdict.js';
-import { seconds } from '../words.js';
+import type { Recording } from '../recording.ts';
+import type { Trial } from './verdict.ts';
+import { seconds } from '../words.ts';
 
 /** What differs between the command and the library. */
 export interface Advice {

@@ -1,17 +1,17 @@
 /** Turns what happened in one run with a fault into its result. */
-import { asSentence, counted } from '../../base/text/words.js';
-import { Account } from '../evidence/account.js';
-import type { Comparison, Evidence } from '../evidence/comparison.js';
-import { evidenceIn } from '../evidence/evidence.js';
-import { runOf, type Run } from '../evidence/groups.js';
-import { hasOutputTopic, type ServiceClients } from '../evidence/output-topics.js';
-import { tableOf } from '../evidence/table.js';
-import { idOf } from '../places/places.js';
-import type { Namings, Gap, Step } from '../plan/plan.js';
-import type { DrillAccount, DrillOutcome, DrillResult } from '../report.js';
-import { testNameAt, withoutUnbegun } from '../places/test-spans.js';
-import { lastProgressAt, type Hit, type Recording } from '../recording.js';
-import { seconds } from '../words.js';
+import { asSentence, counted } from '../../base/text/words.ts';
+import { Account } from '../evidence/account.ts';
+import type { Comparison, Evidence } from '../evidence/comparison.ts';
+import { evidenceIn } from '../evidence/evidence.ts';
+import { runOf, type Run } from '../evidence/groups.ts';
+import { hasOutputTopic, type ServiceClients } from '../evidence/output-topics.ts';
+import { tableOf } from '../evidence/table.ts';
+import { idOf } from '../places/places.ts';
+import type { Namings, Gap, Step } from '../plan/plan.ts';
+import type { DrillAccount, DrillOutcome, DrillResult } from '../report.ts';
+import { testNameAt, withoutUnbegun } from '../places/test-spans.ts';
+import { lastProgressAt, type Hit, type Recording } from '../recording.ts';
+import { seconds } from '../words.ts';
 
 export interface Trial {
   readonly end: 'passed' | 'failed' | 'timed-out';

@@ -3,12 +3,12 @@
  * in its watch, and writes the responses. It was still the controller when the call was written, since a claim would
  * have come first. Each call names the end of the log, since a watch may miss earlier changes.
  */
-import { nameOfParked, type AnsweredReads, type ParkedRead, type ReadBatch } from '../../consensus/engine.js';
-import { isIndexOrTerm } from '../../consensus/raft/well-formed.js';
-import { rejected } from '../../metadata/operation-result.js';
-import { put, unconditional, type KeyValue, type KvFailure } from './kv.js';
-import { answersKey, callKey, decodeJson, encodeJson, readCallKey } from './layout.js';
-import type { Outbox } from './outbox.js';
+import { nameOfParked, type AnsweredReads, type ParkedRead, type ReadBatch } from '../../consensus/engine.ts';
+import { isIndexOrTerm } from '../../consensus/raft/well-formed.ts';
+import { rejected } from '../../metadata/operation-result.ts';
+import { put, unconditional, type KeyValue, type KvFailure } from './kv.ts';
+import { answersKey, callKey, decodeJson, encodeJson, readCallKey } from './layout.ts';
+import type { Outbox } from './outbox.ts';
 
 export interface TakenCall {
   readonly batch: ReadBatch;

@@ -2,10 +2,10 @@
  * Finds the batch that contains an entry. Earlier releases could take a snapshot within a batch, so the entry after a
  * snapshot may have no key of its own.
  */
-import { lastIndexOf, sliceRun } from '../../consensus/raft/entries.js';
-import { MAX_BATCH_ENTRIES } from './appender.js';
-import { get, type KvOperation } from './kv.js';
-import { logKey, type LogBatch } from './layout.js';
+import { lastIndexOf, sliceRun } from '../../consensus/raft/entries.ts';
+import { MAX_BATCH_ENTRIES } from './appender.ts';
+import { get, type KvOperation } from './kv.ts';
+import { logKey, type LogBatch } from './layout.ts';
 
 /** The last key of the result is that of the batch, unless it was trimmed. */
 export function listBatchesUpTo(index: number): KvOperation {

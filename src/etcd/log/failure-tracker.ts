@@ -1,9 +1,9 @@
 /** Why the log cannot be used at the moment, when to try again, and the error for the host. */
-import type { PackedPayloads } from '../../consensus/raft/entries.js';
-import { ClusterError, invalid, toErrorValue, type ErrorValue } from '../../base/errors/errors.js';
-import type { KvFailure } from './kv.js';
-import type { Outbox } from './outbox.js';
-import { ADVICE } from '../../base/errors/advice.js';
+import type { PackedPayloads } from '../../consensus/raft/entries.ts';
+import { ClusterError, invalid, toErrorValue, type ErrorValue } from '../../base/errors/errors.ts';
+import type { KvFailure } from './kv.ts';
+import type { Outbox } from './outbox.ts';
+import { ADVICE } from '../../base/errors/advice.ts';
 
 /**
  * The first retry follows almost at once, since another endpoint may respond. Later ones follow at growing intervals.

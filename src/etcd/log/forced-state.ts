@@ -3,10 +3,10 @@
  * paused process from a stopped one, so it marks the batch that claims its term. No process appends or uploads before
  * it has followed the log, so each one either sees that batch first, or loads a later snapshot in its place.
  */
-import { ClusterError } from '../../base/errors/errors.js';
-import type { EtcdLogConfig } from './inputs.js';
-import { isSavedBy, UnreadableLog, type LogBatch, type SnapshotRecord } from './layout.js';
-import { ADVICE } from '../../base/errors/advice.js';
+import { ClusterError } from '../../base/errors/errors.ts';
+import type { EtcdLogConfig } from './inputs.ts';
+import { isSavedBy, UnreadableLog, type LogBatch, type SnapshotRecord } from './layout.ts';
+import { ADVICE } from '../../base/errors/advice.ts';
 
 class ReplacedState extends UnreadableLog {
   override toClusterError(): ClusterError {

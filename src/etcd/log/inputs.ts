@@ -1,8 +1,8 @@
 /** The options, the inputs and the status of a log in etcd. Types only. */
-import type { ErrorValue } from '../../base/errors/errors.js';
-import type { HostToEngine, StoreToEngine, StoreToSharedLog } from '../../consensus/engine.js';
-import type { KeyChange, KvFailure, TxnResult } from './kv.js';
-import type { Head } from './layout.js';
+import type { ErrorValue } from '../../base/errors/errors.ts';
+import type { HostToEngine, StoreToEngine, StoreToSharedLog } from '../../consensus/engine.ts';
+import type { KeyChange, KvFailure, TxnResult } from './kv.ts';
+import type { Head } from './layout.ts';
 
 export interface EtcdLogConfig {
   /** Identifies this process. No other process ever has the same. */

@@ -3,9 +3,9 @@
  * leading. For the store, only the controller does. Each time that appending becomes possible again, a new admission
  * opens, and waiting clients send their writes again.
  */
-import type { Leadership } from '../../consensus/raft/messages.js';
-import type { Outbox } from './outbox.js';
-import type { StoreDelivery } from './store-delivery.js';
+import type { Leadership } from '../../consensus/raft/messages.ts';
+import type { Outbox } from './outbox.ts';
+import type { StoreDelivery } from './store-delivery.ts';
 
 export class LeadershipEvents {
   readonly #outbox: Outbox;

@@ -4,8 +4,8 @@
  * one. If etcd was reset to an earlier state, or the prefix was deleted, and other processes have continued from there,
  * this store contains entries that are no longer in the log, and must end.
  */
-import type { Comparison } from './kv.js';
-import { UnreadableLog, emptyHead, headAfter, keys, type Head, type LogBatch } from './layout.js';
+import type { Comparison } from './kv.ts';
+import { UnreadableLog, emptyHead, headAfter, keys, type Head, type LogBatch } from './layout.ts';
 
 /** Replaces the name of the last batch after a snapshot, which does not contain it. */
 const OF_SNAPSHOT = 'snapshot';

@@ -6,9 +6,9 @@
  * Every process compacts, because one of them may have the permission and another not. A key in etcd carries the
  * present interval over to the next process, since many live for less than one.
  */
-import { put, type Comparison } from './kv.js';
-import { encodeJson, keys, type CompactionRecord, type Head } from './layout.js';
-import type { Outbox } from './outbox.js';
+import { put, type Comparison } from './kv.ts';
+import { encodeJson, keys, type CompactionRecord, type Head } from './layout.ts';
+import type { Outbox } from './outbox.ts';
 
 /**
  * An interval ends after this time, as in Kubernetes, or after this growth, since a busy log would fill etcd's quota of

@@ -2,10 +2,10 @@
  * Where the hashes are that the watch has not delivered yet. A linearizable read fetches them with the head of the log,
  * since their entries may be acknowledged already. A key of hashes is named after an entry of its own writer.
  */
-import { lastIndexOf } from '../../consensus/raft/entries.js';
-import type { EtcdLogConfig } from './inputs.js';
-import { get, type KvOperation } from './kv.js';
-import { afterIndexes, hashesKey, keys, type LogBatch } from './layout.js';
+import { lastIndexOf } from '../../consensus/raft/entries.ts';
+import type { EtcdLogConfig } from './inputs.ts';
+import { get, type KvOperation } from './kv.ts';
+import { afterIndexes, hashesKey, keys, type LogBatch } from './layout.ts';
 
 /** Some batches never get hashes, such as those without commands, or the last ones of a killed process. */
 const MAX_BATCHES = 1_024;

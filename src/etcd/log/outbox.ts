@@ -2,9 +2,9 @@
  * Collects the effects of one step of the log in etcd, in order, and tracks who waits for etcd's responses. When the
  * log is joined again, earlier requests are forgotten, since the log itself shows their results.
  */
-import type { ErrorValue } from '../../base/errors/errors.js';
-import type { EngineToHost, EngineToStore } from '../../consensus/engine.js';
-import type { KvFailure, Txn, TxnResult } from './kv.js';
+import type { ErrorValue } from '../../base/errors/errors.ts';
+import type { EngineToHost, EngineToStore } from '../../consensus/engine.ts';
+import type { KvFailure, Txn, TxnResult } from './kv.ts';
 
 export type EtcdLogEffect =
   | { readonly kind: 'request'; readonly id: number; readonly txn: Txn }

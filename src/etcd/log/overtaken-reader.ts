@@ -1,6 +1,6 @@
 /** A start or a backup begins again when a compaction of etcd has deleted what it was reading, but not for ever. */
-import { ClusterError } from '../../base/errors/errors.js';
-import { UnreadableLog } from './layout.js';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { UnreadableLog } from './layout.ts';
 
 export const MAX_DOWNLOADS = 5;
 

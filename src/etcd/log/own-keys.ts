@@ -2,9 +2,9 @@
  * Keeps prefixes apart. The keys of `/shop/calls/` lie in a folder of `/shop/`, so a new prefix is refused if it would
  * overlap another's keys. Earlier releases allowed that, so a log also reads and deletes only keys of its own form.
  */
-import { get, unconditional, type KeyValue, type Txn, type TxnResult } from './kv.js';
-import { afterAll, afterKey, keys } from './layout.js';
-import type { Outbox } from './outbox.js';
+import { get, unconditional, type KeyValue, type Txn, type TxnResult } from './kv.ts';
+import { afterAll, afterKey, keys } from './layout.ts';
+import type { Outbox } from './outbox.ts';
 
 const WRITER = '[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}';
 const NUMBER = '\\d{16}';

@@ -5,20 +5,20 @@
  *
  * A diverged process uploads nothing. It writes nothing either, so the log grows only while a process can trim it.
  */
-import { assert } from '../../base/errors/assert.js';
-import { toErrorValue } from '../../base/errors/errors.js';
-import type { ControllerTerm } from './controller-term.js';
-import { errorOf } from './failure-tracker.js';
-import type { ForcedState } from './forced-state.js';
-import type { EtcdLogConfig } from './inputs.js';
-import { get, unconditional, type KeyValue, type KvFailure, type Txn, type TxnResult } from './kv.js';
-import { decodeSnapshotRecord, decodeUploadClaim, isSavedBy, keys, type SnapshotRecord } from './layout.js';
-import type { LogTail } from './log-tail.js';
-import type { Maintenance } from './maintenance.js';
-import type { Outbox } from './outbox.js';
-import { releaseClaim, SnapshotUpload, type SnapshotChunk } from './snapshot-upload.js';
-import type { TrailingLog } from './trailing-log.js';
-import { UploadTiming } from './upload-timing.js';
+import { assert } from '../../base/errors/assert.ts';
+import { toErrorValue } from '../../base/errors/errors.ts';
+import type { ControllerTerm } from './controller-term.ts';
+import { errorOf } from './failure-tracker.ts';
+import type { ForcedState } from './forced-state.ts';
+import type { EtcdLogConfig } from './inputs.ts';
+import { get, unconditional, type KeyValue, type KvFailure, type Txn, type TxnResult } from './kv.ts';
+import { decodeSnapshotRecord, decodeUploadClaim, isSavedBy, keys, type SnapshotRecord } from './layout.ts';
+import type { LogTail } from './log-tail.ts';
+import type { Maintenance } from './maintenance.ts';
+import type { Outbox } from './outbox.ts';
+import { releaseClaim, SnapshotUpload, type SnapshotChunk } from './snapshot-upload.ts';
+import type { TrailingLog } from './trailing-log.ts';
+import { UploadTiming } from './upload-timing.ts';
 
 const NO_SNAPSHOT = { index: 0, bytes: 0, name: '' };
 

@@ -9,11 +9,11 @@
  * know the value of a busy log's `head`. It also reads that value, and no chunk is put before this process has followed
  * the log up to it.
  */
-import type { StoreToEngine } from '../../consensus/engine.js';
-import { assert } from '../../base/errors/assert.js';
-import type { EtcdLogConfig } from './inputs.js';
-import { get, put, type Comparison, type KvFailure, type KvOperation, type Txn, type TxnResult } from './kv.js';
-import type { Head, SnapshotRecord, UploadClaim } from './layout.js';
+import type { StoreToEngine } from '../../consensus/engine.ts';
+import { assert } from '../../base/errors/assert.ts';
+import type { EtcdLogConfig } from './inputs.ts';
+import { get, put, type Comparison, type KvFailure, type KvOperation, type Txn, type TxnResult } from './kv.ts';
+import type { Head, SnapshotRecord, UploadClaim } from './layout.ts';
 import {
   afterAll,
   chunkKey,
@@ -27,11 +27,11 @@ import {
   hashesKey,
   keys,
   logKey,
-} from './layout.js';
-import type { LogTail } from './log-tail.js';
-import type { Maintenance } from './maintenance.js';
-import type { Outbox } from './outbox.js';
-import { deleteOwnKeys } from './own-keys.js';
+} from './layout.ts';
+import type { LogTail } from './log-tail.ts';
+import type { Maintenance } from './maintenance.ts';
+import type { Outbox } from './outbox.ts';
+import { deleteOwnKeys } from './own-keys.ts';
 
 const CHUNK_BYTES = 512 * 1024;
 /** A placeholder member, since the store expects snapshot reads to name one. */

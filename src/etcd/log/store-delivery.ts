@@ -2,11 +2,11 @@
  * Messages on their way to the metadata-store, in order: entries within the store's credit, and changes of the
  * leadership, which must not overtake them.
  */
-import type { EntryRun } from '../../consensus/raft/entries.js';
-import { payloadBytes } from '../../consensus/raft/entries.js';
-import type { Leadership } from '../../consensus/raft/messages.js';
-import type { LogBatch } from './layout.js';
-import type { Outbox } from './outbox.js';
+import type { EntryRun } from '../../consensus/raft/entries.ts';
+import { payloadBytes } from '../../consensus/raft/entries.ts';
+import type { Leadership } from '../../consensus/raft/messages.ts';
+import type { LogBatch } from './layout.ts';
+import type { Outbox } from './outbox.ts';
 
 /**
  * If more than this is waiting, the store is too far behind. It then catches up with what waits here, and the rest is

@@ -3,8 +3,8 @@
  * that loses an append writes a request, and the watch shows all processes these requests in the same order. They then
  * append in that order, one batch each. Turns only save attempts: the head alone decides the order of the log.
  */
-import { put, type KeyValue, type KvOperation } from './kv.js';
-import { decodeTurnRequest, encodeJson, keys, type TurnRequest } from './layout.js';
+import { put, type KeyValue, type KvOperation } from './kv.ts';
+import { decodeTurnRequest, encodeJson, keys, type TurnRequest } from './layout.ts';
 
 /** A turn lasts for the watch's delay and a few attempts, and then passes on, since its process may have ended. */
 const SHORTEST_HOLD_MS = 250;

@@ -1,8 +1,8 @@
 /** The state at one end of a migration, with the summary by which both ends are compared. */
-import { digestOf } from '../../consensus/state-machine/digest.js';
-import type { ReplicatedState } from '../../consensus/state-machine/exactly-once.js';
-import { decodeSnapshot } from '../../consensus/state-machine/replicated-snapshot.js';
-import type { ClusterMetadata } from '../../metadata/model.js';
+import { digestOf } from '../../consensus/state-machine/digest.ts';
+import type { ReplicatedState } from '../../consensus/state-machine/exactly-once.ts';
+import { decodeSnapshot } from '../../consensus/state-machine/replicated-snapshot.ts';
+import type { ClusterMetadata } from '../../metadata/model.ts';
 
 /** A summary of the state in the source or the target. */
 export interface MigratedState {

@@ -2,11 +2,11 @@
  * Transactions for the migration and upgrade tools. Each one is tried at every endpoint before it fails, so it may be
  * performed twice. Errors have the form of the public API.
  */
-import type { ClusterError } from '../../base/errors/errors.js';
-import type { EtcdAccess } from '../etcd-access.js';
-import { EtcdClient } from '../etcd-client.js';
-import type { KvFailure, Txn, TxnResult } from '../log/kv.js';
-import { errorOf } from '../log/failure-tracker.js';
+import type { ClusterError } from '../../base/errors/errors.ts';
+import type { EtcdAccess } from '../etcd-access.ts';
+import { EtcdClient } from '../etcd-client.ts';
+import type { KvFailure, Txn, TxnResult } from '../log/kv.ts';
+import { errorOf } from '../log/failure-tracker.ts';
 
 export interface EtcdKeys {
   readonly prefix: string;

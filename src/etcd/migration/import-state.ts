@@ -4,9 +4,9 @@
  * still there and no log has appeared.
  */
 import { randomUUID } from 'node:crypto';
-import { must } from '../../base/errors/assert.js';
-import { ClusterError, invalid } from '../../base/errors/errors.js';
-import { get, put, unconditional, type Comparison, type KvOperation } from '../log/kv.js';
+import { must } from '../../base/errors/assert.ts';
+import { ClusterError, invalid } from '../../base/errors/errors.ts';
+import { get, put, unconditional, type Comparison, type KvOperation } from '../log/kv.ts';
 import {
   afterAll,
   afterIndexes,
@@ -16,9 +16,9 @@ import {
   encodeJson,
   encodeSnapshotRecord,
   keys,
-} from '../log/layout.js';
-import { overlapChecks } from '../log/own-keys.js';
-import type { EtcdKeys } from './etcd-keys.js';
+} from '../log/layout.ts';
+import { overlapChecks } from '../log/own-keys.ts';
+import type { EtcdKeys } from './etcd-keys.ts';
 
 const CHUNK_BYTES = 512 * 1024;
 /** Sorts after every key. */

@@ -1,13 +1,13 @@
 /** Replays the source of a migration, and refuses a state that must not be copied. It runs in the actor `migration`. */
-import { invalid } from '../../base/errors/errors.js';
-import type { Warn } from '../../consensus/state-machine/state-machine.js';
-import { blameMachine, refuseDivergedCopy } from '../../offline/replay-problems.js';
-import type { ReplayConfig } from '../../offline/replay-thread.js';
-import { readStoredState, type OwnMachine } from '../../offline/stored-state.js';
-import type { EtcdAccess } from '../etcd-access.js';
-import { encodeState, type EncodedState } from './encoded-state.js';
-import { withEtcdKeys } from './etcd-keys.js';
-import { METADATA, readStateInEtcd } from './state-in-etcd.js';
+import { invalid } from '../../base/errors/errors.ts';
+import type { Warn } from '../../consensus/state-machine/state-machine.ts';
+import { blameMachine, refuseDivergedCopy } from '../../offline/replay-problems.ts';
+import type { ReplayConfig } from '../../offline/replay-thread.ts';
+import { readStoredState, type OwnMachine } from '../../offline/stored-state.ts';
+import type { EtcdAccess } from '../etcd-access.ts';
+import { encodeState, type EncodedState } from './encoded-state.ts';
+import { withEtcdKeys } from './etcd-keys.ts';
+import { METADATA, readStateInEtcd } from './state-in-etcd.ts';
 
 export interface SourceConfig extends ReplayConfig {
   /** A data folder, or a prefix on etcd. */

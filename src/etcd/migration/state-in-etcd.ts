@@ -2,18 +2,18 @@
  * Reads the state of a log in etcd without taking part in it: the newest snapshot and the entries after it, up to the
  * end of the log at one moment. Its processes continue to write in the meantime.
  */
-import { lastIndexOf } from '../../consensus/raft/entries.js';
-import { createReplicatedState, type ReplicatedState } from '../../consensus/state-machine/exactly-once.js';
-import type { ResultDifference } from '../../consensus/state-machine/result-difference.js';
-import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.js';
-import { createMetadataMachine } from '../../metadata/metadata-state-machine.js';
-import { hashEntries } from '../../consensus/node/hashed-entries.js';
-import { ResultCheck } from '../../consensus/node/result-check.js';
-import { refuseState } from '../../offline/stored-state.js';
-import { CompactedRevision, type EtcdKeys } from './etcd-keys.js';
-import { batchFrom, listBatchesUpTo } from '../log/containing-batch.js';
-import type { KeyValue, KvOperation, TxnResult } from '../log/kv.js';
-import { get, unconditional } from '../log/kv.js';
+import { lastIndexOf } from '../../consensus/raft/entries.ts';
+import { createReplicatedState, type ReplicatedState } from '../../consensus/state-machine/exactly-once.ts';
+import type { ResultDifference } from '../../consensus/state-machine/result-difference.ts';
+import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.ts';
+import { createMetadataMachine } from '../../metadata/metadata-state-machine.ts';
+import { hashEntries } from '../../consensus/node/hashed-entries.ts';
+import { ResultCheck } from '../../consensus/node/result-check.ts';
+import { refuseState } from '../../offline/stored-state.ts';
+import { CompactedRevision, type EtcdKeys } from './etcd-keys.ts';
+import { batchFrom, listBatchesUpTo } from '../log/containing-batch.ts';
+import type { KeyValue, KvOperation, TxnResult } from '../log/kv.ts';
+import { get, unconditional } from '../log/kv.ts';
 import {
   afterIndexes,
   afterKey,
@@ -34,8 +34,8 @@ import {
   type Head,
   type LogBatch,
   type SnapshotRecord,
-} from '../log/layout.js';
-import { MAX_DOWNLOADS, OvertakenReader } from '../log/overtaken-reader.js';
+} from '../log/layout.ts';
+import { MAX_DOWNLOADS, OvertakenReader } from '../log/overtaken-reader.ts';
 
 export interface StateInEtcd<Machine> {
   /** The end of the log. Its index is 0 if there is no log. */

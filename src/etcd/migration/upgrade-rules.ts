@@ -3,19 +3,19 @@
  * could not follow. From one entry in the log on, all processes apply operations by these rules.
  */
 import { randomUUID } from 'node:crypto';
-import { must } from '../../base/errors/assert.js';
-import { packPayloads } from '../../consensus/raft/entries.js';
-import { sealRules } from '../../consensus/state-machine/envelope.js';
-import { RULES_WITH_TIMES } from '../../base/versions/envelope-rules.js';
-import { ClusterError, invalid } from '../../base/errors/errors.js';
-import { NEWEST_RULES, rulesSince } from '../../base/versions/rules.js';
-import { resolveAccess } from '../connect-options.js';
-import type { EtcdAccess } from '../etcd-access.js';
-import { get, put, unconditional } from '../log/kv.js';
-import { decodeHead, encodeBatch, encodeHead, headAfter, keys, logKey, type Head } from '../log/layout.js';
-import { withEtcdKeys, type EtcdKeys } from './etcd-keys.js';
-import type { EtcdPlace } from './migrate.js';
-import { METADATA, readStateInEtcd } from './state-in-etcd.js';
+import { must } from '../../base/errors/assert.ts';
+import { packPayloads } from '../../consensus/raft/entries.ts';
+import { sealRules } from '../../consensus/state-machine/envelope.ts';
+import { RULES_WITH_TIMES } from '../../base/versions/envelope-rules.ts';
+import { ClusterError, invalid } from '../../base/errors/errors.ts';
+import { NEWEST_RULES, rulesSince } from '../../base/versions/rules.ts';
+import { resolveAccess } from '../connect-options.ts';
+import type { EtcdAccess } from '../etcd-access.ts';
+import { get, put, unconditional } from '../log/kv.ts';
+import { decodeHead, encodeBatch, encodeHead, headAfter, keys, logKey, type Head } from '../log/layout.ts';
+import { withEtcdKeys, type EtcdKeys } from './etcd-keys.ts';
+import type { EtcdPlace } from './migrate.ts';
+import { METADATA, readStateInEtcd } from './state-in-etcd.ts';
 
 /** The number of attempts. Each append by another process moves the end of the log, and causes another one. */
 const ATTEMPTS = 1_000;

@@ -2,9 +2,9 @@
  * Tracks the last activity on a broker: a change of a log that it leads, or a client request that an idle client would
  * not send. The host's waits measure their quiet period from it, and wake up on it.
  */
-import type { Deadlines } from './deadlines.js';
-import type { Replica } from './replication/replica.js';
-import type { BrokerShell } from './shell.js';
+import type { Deadlines } from './deadlines.ts';
+import type { Replica } from './replication/replica.ts';
+import type { BrokerShell } from './shell.ts';
 
 /** After this time the wait resolves anyway, and the host calls again if it is still waiting. */
 const LONGEST_WAIT_MS = 500;

@@ -2,9 +2,9 @@
  * Quotas for users, client ids and IP addresses. A client that exceeds its byte rate gets a throttle time. As in Kafka,
  * each broker measures independently.
  */
-import { settingsKey, type ResourceSettings } from '../../metadata/model.js';
-import type { ViewImage } from '../../metadata/watching/view-image.js';
-import { RateLimiter } from './rate-limiter.js';
+import { settingsKey, type ResourceSettings } from '../../metadata/model.ts';
+import type { ViewImage } from '../../metadata/watching/view-image.ts';
+import { RateLimiter } from './rate-limiter.ts';
 
 export const WRITE_RATE = 'producer_byte_rate';
 export const READ_RATE = 'consumer_byte_rate';

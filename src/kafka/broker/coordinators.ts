@@ -7,10 +7,10 @@ import {
   chosenCoordinatorId,
   isServing,
   type InitialIds,
-} from '../../metadata/coordinator-choice.js';
-import { coordinatorResource, type CoordinatorKind } from '../../metadata/settings/resource-settings.js';
-import { settingsKey, type BrokerInfo } from '../../metadata/model.js';
-import type { ViewImage } from '../../metadata/watching/view-image.js';
+} from '../../metadata/coordinator-choice.ts';
+import { coordinatorResource, type CoordinatorKind } from '../../metadata/settings/resource-settings.ts';
+import { settingsKey, type BrokerInfo } from '../../metadata/model.ts';
+import type { ViewImage } from '../../metadata/watching/view-image.ts';
 
 interface CoordinatingBroker {
   readonly options: { readonly initialIds?: InitialIds };

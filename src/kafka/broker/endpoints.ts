@@ -1,6 +1,6 @@
 /** The addresses of a broker's listeners: where each one listens, and where it sends its clients. */
-import { invalid, type ClusterError } from '../../base/errors/errors.js';
-import { causeOf } from '../../base/errors/system-errors.js';
+import { invalid, type ClusterError } from '../../base/errors/errors.ts';
+import { causeOf } from '../../base/errors/system-errors.ts';
 
 export const SECURITY_PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
 export type SecurityProtocol = (typeof SECURITY_PROTOCOLS)[number];

@@ -4,11 +4,11 @@
  * is proportional to the changes.
  */
 import { crc32 } from 'node:zlib';
-import type { RequestOf } from '../protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../protocol/error-codes.js';
-import { NO_UUID } from '../protocol/fields.js';
-import type { fetch } from '../protocol/schemas/records.js';
-import type { PartitionKey } from './log/partition-state.js';
+import type { RequestOf } from '../protocol/api.ts';
+import { ErrorCode, type ErrorNumber } from '../protocol/error-codes.ts';
+import { NO_UUID } from '../protocol/fields.ts';
+import type { fetch } from '../protocol/schemas/records.ts';
+import type { PartitionKey } from './log/partition-state.ts';
 
 type Request = RequestOf<typeof fetch>;
 

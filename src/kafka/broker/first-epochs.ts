@@ -2,7 +2,7 @@
  * The leader epoch with which a client's new partitions begin. It is 0, as in Kafka. But the store's topics begin at 1,
  * and librdkafka stalls if the epoch of a partition falls. So a topic that replaces one of those begins at 1 too.
  */
-import { setNewest } from '../../base/collections/recent-map.js';
+import { setNewest } from '../../base/collections/recent-map.ts';
 
 /** The names of deleted topics. With 249 characters each, they take about 3 MB. */
 export const MAX_REMEMBERED_TOPICS = 10_000;

@@ -3,10 +3,10 @@
  * corruption or an unclean election, and read_committed consumers would wait for them forever. By then their outcome is
  * unknown, and some of their messages may be lost too.
  */
-import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
-import type { LogFolder } from './log-folder.js';
-import type { Replica } from './replication/replica.js';
-import type { BrokerShell } from './shell.js';
+import type { DescribedTransaction } from '../../metadata/transactions/queries.ts';
+import type { LogFolder } from './log-folder.ts';
+import type { Replica } from './replication/replica.ts';
+import type { BrokerShell } from './shell.ts';
 
 interface Host {
   readonly shell: BrokerShell;

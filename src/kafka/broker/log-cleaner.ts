@@ -1,8 +1,8 @@
 /** Chooses which log of a broker is compacted next, and does it step by step. */
-import { cleanLog } from './log/cleaning.js';
-import { compactionEnd, type CompactionOptions } from './log/compaction.js';
-import type { LogFolder } from './log-folder.js';
-import type { Replica } from './replication/replica.js';
+import { cleanLog } from './log/cleaning.ts';
+import { compactionEnd, type CompactionOptions } from './log/compaction.ts';
+import type { LogFolder } from './log-folder.ts';
+import type { Replica } from './replication/replica.ts';
 
 /** The pause between two compaction steps, in which the broker serves its clients. */
 const PAUSE_MS = 1;

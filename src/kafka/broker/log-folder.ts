@@ -1,15 +1,15 @@
 /** The logs of one broker on its disk: their names, their checkpoints, the space that they take, and their failures. */
-import { closingOnFailure, type Disk } from '../../consensus/storage/disk.js';
-import { ClusterError } from '../../base/errors/errors.js';
-import { ErrorCode, type ErrorNumber } from '../protocol/error-codes.js';
-import { Checkpoints, type Checkpoint } from './log/checkpoints.js';
-import { SyncFailed } from './log/flushing.js';
-import { limitOpenFiles } from './log/open-files.js';
-import { PartitionLog } from './log/partition-log.js';
-import type { PartitionKey, PartitionState } from './log/partition-state.js';
-import { expire, type RetentionTurn } from './log/retention.js';
-import type { Replica } from './replication/replica.js';
-import type { BrokerOptions, BrokerShell } from './shell.js';
+import { closingOnFailure, type Disk } from '../../consensus/storage/disk.ts';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { ErrorCode, type ErrorNumber } from '../protocol/error-codes.ts';
+import { Checkpoints, type Checkpoint } from './log/checkpoints.ts';
+import { SyncFailed } from './log/flushing.ts';
+import { limitOpenFiles } from './log/open-files.ts';
+import { PartitionLog } from './log/partition-log.ts';
+import type { PartitionKey, PartitionState } from './log/partition-state.ts';
+import { expire, type RetentionTurn } from './log/retention.ts';
+import type { Replica } from './replication/replica.ts';
+import type { BrokerOptions, BrokerShell } from './shell.ts';
 
 const LOGS_NAME = /^logs\.(.+)$/;
 const MAX_FILE_NAME = 255;

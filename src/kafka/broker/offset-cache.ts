@@ -2,10 +2,10 @@
  * Caches the offsets of groups, so that OffsetFetch responds from memory, as in Kafka. A result is used only while the
  * group has the version that it had before the store was asked. So reading the cache is linearizable too.
  */
-import { setNewest } from '../../base/collections/recent-map.js';
-import type { TransactionPartition } from '../../metadata/transactions/transaction.js';
-import type { GroupValue, StoreResult } from '../../metadata/store/broker-calls.js';
-import type { BrokerShell } from './shell.js';
+import { setNewest } from '../../base/collections/recent-map.ts';
+import type { TransactionPartition } from '../../metadata/transactions/transaction.ts';
+import type { GroupValue, StoreResult } from '../../metadata/store/broker-calls.ts';
+import type { BrokerShell } from './shell.ts';
 
 const MAX_GROUPS = 1_000;
 

@@ -3,15 +3,15 @@
  * first read, and appends the latest group changes before each read. The logs are neither replicated nor persisted: the
  * next leader writes the groups again, at higher offsets.
  */
-import { ByteWriter } from '../protocol/bytes.js';
-import { codecOf } from '../protocol/codec.js';
-import type { Fields } from '../protocol/fields.js';
-import { emptyBatch, placeBatch } from '../protocol/record-batch.js';
-import { batchOf, type KeyedMessage } from '../protocol/records.js';
-import { RECORD_TYPES, type GroupEntry } from '../protocol/schemas/offsets-topic.js';
-import { listPartitionsOf, type TopicRecord } from '../../metadata/image.js';
-import { idOfEntry } from '../../metadata/offsets-topic/entries.js';
-import type { OffsetsTopicChanges } from '../../metadata/offsets-topic/changes.js';
+import { ByteWriter } from '../protocol/bytes.ts';
+import { codecOf } from '../protocol/codec.ts';
+import type { Fields } from '../protocol/fields.ts';
+import { emptyBatch, placeBatch } from '../protocol/record-batch.ts';
+import { batchOf, type KeyedMessage } from '../protocol/records.ts';
+import { RECORD_TYPES, type GroupEntry } from '../protocol/schemas/offsets-topic.ts';
+import { listPartitionsOf, type TopicRecord } from '../../metadata/image.ts';
+import { idOfEntry } from '../../metadata/offsets-topic/entries.ts';
+import type { OffsetsTopicChanges } from '../../metadata/offsets-topic/changes.ts';
 import {
   OFFSETS_TOPIC,
   OFFSETS_TOPIC_ID,
@@ -20,16 +20,16 @@ import {
   offsetsTopicState,
   partitionOfGroup,
   type OffsetsTopicState,
-} from '../../metadata/offsets-topic/state.js';
-import type { Coordinators } from './coordinators.js';
-import type { Deadlines } from './deadlines.js';
-import type { LogFolder } from './log-folder.js';
-import type { BrokerOptions, BrokerShell } from './shell.js';
-import { stateOf, type PartitionState } from './log/partition-state.js';
-import { brokerSetting } from './settings/catalog.js';
-import type { Replica } from './replication/replica.js';
-import { ViewImage } from '../../metadata/watching/view-image.js';
-import { releaseOf } from '../protocol/releases.js';
+} from '../../metadata/offsets-topic/state.ts';
+import type { Coordinators } from './coordinators.ts';
+import type { Deadlines } from './deadlines.ts';
+import type { LogFolder } from './log-folder.ts';
+import type { BrokerOptions, BrokerShell } from './shell.ts';
+import { stateOf, type PartitionState } from './log/partition-state.ts';
+import { brokerSetting } from './settings/catalog.ts';
+import type { Replica } from './replication/replica.ts';
+import { ViewImage } from '../../metadata/watching/view-image.ts';
+import { releaseOf } from '../protocol/releases.ts';
 
 /** How often the leader polls for group changes while a Fetch is waiting. */
 const POLL_MS = 50;

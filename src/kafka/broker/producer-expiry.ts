@@ -1,7 +1,7 @@
 /** Expires producers that have been inactive for `producer.id.expiration.ms`, if that is configured. */
-import { checkIntervalMs } from '../../metadata/settings/cluster-settings.js';
-import type { Replica } from './replication/replica.js';
-import type { EffectiveSettings } from './settings/effective-settings.js';
+import { checkIntervalMs } from '../../metadata/settings/cluster-settings.ts';
+import type { Replica } from './replication/replica.ts';
+import type { EffectiveSettings } from './settings/effective-settings.ts';
 
 export class ProducerExpiry {
   #checkedAt: number | undefined;

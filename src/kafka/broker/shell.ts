@@ -1,11 +1,11 @@
 /** What a broker is given by the thread or the simulator that runs it. */
-import type { GivenLimits } from './settings/catalog.js';
-import type { GivenReason } from './findings/given-reasons.js';
-import type { AuthorizationConfig } from './security/access-rules.js';
-import type { GivenTopicDefaults } from './settings/topic-defaults.js';
-import type { PeerMessage } from './replication/peer-messages.js';
-import type { CallGroups, CallStore } from '../../metadata/store/broker-calls.js';
-import type { InitialIds } from '../../metadata/coordinator-choice.js';
+import type { GivenLimits } from './settings/catalog.ts';
+import type { GivenReason } from './findings/given-reasons.ts';
+import type { AuthorizationConfig } from './security/access-rules.ts';
+import type { GivenTopicDefaults } from './settings/topic-defaults.ts';
+import type { PeerMessage } from './replication/peer-messages.ts';
+import type { CallGroups, CallStore } from '../../metadata/store/broker-calls.ts';
+import type { InitialIds } from '../../metadata/coordinator-choice.ts';
 
 export const HEARTBEATS_PER_SESSION = 4;
 

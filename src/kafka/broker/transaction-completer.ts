@@ -3,15 +3,15 @@
  * markers, and reports when they have. Any broker can do this, even several at once, since a log accepts each marker
  * only once. So other brokers finish the transactions of a broker that has stopped.
  */
-import { partitionId } from '../../metadata/model.js';
-import type { EndingTransaction } from '../../metadata/transactions/ending.js';
-import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
-import type { TransactionPartition } from '../../metadata/transactions/transaction.js';
-import type { ViewImage } from '../../metadata/watching/view-image.js';
-import type { Deadlines } from './deadlines.js';
-import type { PeerEnded, PeerEndTransaction, CorrelationId } from './replication/peer-messages.js';
-import type { CallStore } from '../../metadata/store/broker-calls.js';
-import { agedSince } from '../../metadata/ages.js';
+import { partitionId } from '../../metadata/model.ts';
+import type { EndingTransaction } from '../../metadata/transactions/ending.ts';
+import type { DescribedTransaction } from '../../metadata/transactions/queries.ts';
+import type { TransactionPartition } from '../../metadata/transactions/transaction.ts';
+import type { ViewImage } from '../../metadata/watching/view-image.ts';
+import type { Deadlines } from './deadlines.ts';
+import type { PeerEnded, PeerEndTransaction, CorrelationId } from './replication/peer-messages.ts';
+import type { CallStore } from '../../metadata/store/broker-calls.ts';
+import { agedSince } from '../../metadata/ages.ts';
 
 /**
  * Marker requests are retried, since leaders change and messages get lost. A log that already has the marker only

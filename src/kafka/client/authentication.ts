@@ -1,7 +1,7 @@
 /** The client's side of the SASL mechanisms PLAIN (RFC 4616) and SCRAM (RFC 5802). */
 import { randomBytes } from 'node:crypto';
-import { saslAuthenticate, saslHandshake } from '../protocol/schemas/authentication.js';
-import { ErrorCode } from '../protocol/error-codes.js';
+import { saslAuthenticate, saslHandshake } from '../protocol/schemas/authentication.ts';
+import { ErrorCode } from '../protocol/error-codes.ts';
 import {
   keysOfSalted,
   makeProof,
@@ -9,9 +9,9 @@ import {
   saltPassword,
   serverSignature,
   type ScramMechanism,
-} from '../protocol/scram-proof.js';
-import { KafkaError } from './client.js';
-import type { Connection } from './connection.js';
+} from '../protocol/scram-proof.ts';
+import { KafkaError } from './client.ts';
+import type { Connection } from './connection.ts';
 
 export interface Credentials {
   readonly mechanism: 'PLAIN' | ScramMechanism;

@@ -2,14 +2,14 @@
  * The internal Kafka client. It finds a partition's leader, sends it the request, and retries after a leader change.
  * The `Transport` decides how a request reaches a broker.
  */
-import type { Api } from '../protocol/api.js';
-import { describeConfigs } from '../protocol/schemas/administration.js';
-import { metadata } from '../protocol/schemas/cluster.js';
-import { findCoordinator } from '../protocol/schemas/groups.js';
-import { ErrorCode, errorName } from '../protocol/error-codes.js';
-import { NO_UUID, type Draft, type Fields, type Message } from '../protocol/fields.js';
-import { readResponse, writeRequest } from '../protocol/frames.js';
-import { versionOf } from './versions.js';
+import type { Api } from '../protocol/api.ts';
+import { describeConfigs } from '../protocol/schemas/administration.ts';
+import { metadata } from '../protocol/schemas/cluster.ts';
+import { findCoordinator } from '../protocol/schemas/groups.ts';
+import { ErrorCode, errorName } from '../protocol/error-codes.ts';
+import { NO_UUID, type Draft, type Fields, type Message } from '../protocol/fields.ts';
+import { readResponse, writeRequest } from '../protocol/frames.ts';
+import { versionOf } from './versions.ts';
 
 /** The length that precedes each frame on a socket. */
 const LENGTH_BYTES = 4;

@@ -1,5 +1,5 @@
 /** Collects the messages of a topic that match a selection, and waits until there are enough. */
-import { describeHeldBack } from '../../base/text/held-back.js';
+import { describeHeldBack } from '../../base/text/held-back.ts';
 import {
   KafkaError,
   MissingLeader,
@@ -7,8 +7,8 @@ import {
   type FoundTopic,
   type KafkaClient,
   type TopicPartition,
-} from './client.js';
-import { findEnd, findEnds, findOffset, findStart, readPartition, type ReadMessage } from './reading.js';
+} from './client.ts';
+import { findEnd, findEnds, findOffset, findStart, readPartition, type ReadMessage } from './reading.ts';
 
 export interface Selection {
   /** Null: all partitions. */

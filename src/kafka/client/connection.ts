@@ -2,12 +2,12 @@
 import { connect as connectPlain, isIP, type Socket } from 'node:net';
 import { addAbortSignal } from 'node:stream';
 import { connect as connectWithTls, type ConnectionOptions } from 'node:tls';
-import { causeOf } from '../../base/errors/system-errors.js';
-import type { Api } from '../protocol/api.js';
-import { MalformedMessage } from '../protocol/bytes.js';
-import type { Draft, Fields, Message } from '../protocol/fields.js';
-import { FrameAssembler } from '../protocol/frame-assembler.js';
-import { framed, readResponse, writeRequest } from '../protocol/frames.js';
+import { causeOf } from '../../base/errors/system-errors.ts';
+import type { Api } from '../protocol/api.ts';
+import { MalformedMessage } from '../protocol/bytes.ts';
+import type { Draft, Fields, Message } from '../protocol/fields.ts';
+import { FrameAssembler } from '../protocol/frame-assembler.ts';
+import { framed, readResponse, writeRequest } from '../protocol/frames.ts';
 
 /** The timeout for connecting, and for each response. */
 const DEFAULT_LIMIT_MS = 60_000;

@@ -1,6 +1,6 @@
 /** Deletes the committed messages of a partition. */
-import { deleteRecords } from '../protocol/schemas/records.js';
-import type { KafkaClient, TopicPartition } from './client.js';
+import { deleteRecords } from '../protocol/schemas/records.ts';
+import type { KafkaClient, TopicPartition } from './client.ts';
 
 /** Kafka's offset for "everything committed". */
 const ALL = -1;

@@ -1,6 +1,6 @@
 /** Requests of Kafka's protocol from another thread to the brokers, on ports that close with a broker's thread. */
 import type { MessagePort } from 'node:worker_threads';
-import { clearTimeout, setTimeout } from '../../base/time/real-time.js';
+import { clearTimeout, setTimeout } from '../../base/time/real-time.ts';
 
 /** `frame` null: the broker could not handle the request. */
 type Framed = readonly [id: number, frame: Uint8Array | null];

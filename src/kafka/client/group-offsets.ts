@@ -5,12 +5,12 @@ import {
   listGroups,
   offsetCommit,
   offsetFetch,
-} from '../protocol/schemas/groups.js';
-import { streamsGroupDescribe } from '../protocol/schemas/streams-groups.js';
-import { ErrorCode } from '../protocol/error-codes.js';
-import { NO_UUID } from '../protocol/fields.js';
-import { shareGroupDescribe } from '../protocol/schemas/share-groups.js';
-import type { KafkaClient, TopicPartition } from './client.js';
+} from '../protocol/schemas/groups.ts';
+import { streamsGroupDescribe } from '../protocol/schemas/streams-groups.ts';
+import { ErrorCode } from '../protocol/error-codes.ts';
+import { NO_UUID } from '../protocol/fields.ts';
+import { shareGroupDescribe } from '../protocol/schemas/share-groups.ts';
+import type { KafkaClient, TopicPartition } from './client.ts';
 
 export interface CommittedOffset extends TopicPartition {
   readonly offset: number;

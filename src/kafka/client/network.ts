@@ -4,15 +4,15 @@
  */
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { messageOf } from '../../base/errors/errors.js';
-import { apiVersions, metadata } from '../protocol/schemas/cluster.js';
-import { consumerGroupDescribe } from '../protocol/schemas/groups.js';
-import { alterShareGroupOffsets } from '../protocol/schemas/share-records.js';
-import { streamsGroupDescribe } from '../protocol/schemas/streams-groups.js';
-import { authenticate, type Credentials } from './authentication.js';
-import { KafkaError, type BrokerAddress, type Transport } from './client.js';
-import { Connection, ConnectionLost, type TlsOptions } from './connection.js';
-import { findUnknown } from './versions.js';
+import { messageOf } from '../../base/errors/errors.ts';
+import { apiVersions, metadata } from '../protocol/schemas/cluster.ts';
+import { consumerGroupDescribe } from '../protocol/schemas/groups.ts';
+import { alterShareGroupOffsets } from '../protocol/schemas/share-records.ts';
+import { streamsGroupDescribe } from '../protocol/schemas/streams-groups.ts';
+import { authenticate, type Credentials } from './authentication.ts';
+import { KafkaError, type BrokerAddress, type Transport } from './client.ts';
+import { Connection, ConnectionLost, type TlsOptions } from './connection.ts';
+import { findUnknown } from './versions.ts';
 
 export interface Security {
   readonly tls: TlsOptions | null;

@@ -1,11 +1,11 @@
 /** Reads the committed messages of a partition, without those of aborted transactions. */
-import { must } from '../../base/errors/assert.js';
-import { fetch, listOffsets } from '../protocol/schemas/records.js';
-import { ByteReader, MalformedMessage } from '../protocol/bytes.js';
-import { AbortedTransactions, batchesIn, readHeader, readMarker, type BatchHeader } from '../protocol/record-batch.js';
-import { openRecords, readField, type StoredRecord } from '../protocol/stored-records.js';
-import { NO_UUID } from '../protocol/fields.js';
-import type { KafkaClient, TopicPartition } from './client.js';
+import { must } from '../../base/errors/assert.ts';
+import { fetch, listOffsets } from '../protocol/schemas/records.ts';
+import { ByteReader, MalformedMessage } from '../protocol/bytes.ts';
+import { AbortedTransactions, batchesIn, readHeader, readMarker, type BatchHeader } from '../protocol/record-batch.ts';
+import { openRecords, readField, type StoredRecord } from '../protocol/stored-records.ts';
+import { NO_UUID } from '../protocol/fields.ts';
+import type { KafkaClient, TopicPartition } from './client.ts';
 
 export const READ_UNCOMMITTED = 0;
 const READ_COMMITTED = 1;

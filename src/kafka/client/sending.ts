@@ -1,9 +1,9 @@
 /** Sends messages to a topic as a producer would: by explicit partition, by key, or round-robin. */
 import { crc32 } from 'node:zlib';
-import type { KeyedMessage } from '../protocol/records.js';
-import { describeConfigs } from '../protocol/schemas/administration.js';
-import { KafkaError, type KafkaClient } from './client.js';
-import { createProducer, createWriter, inBatches, type WriteBatch } from './writing.js';
+import type { KeyedMessage } from '../protocol/records.ts';
+import { describeConfigs } from '../protocol/schemas/administration.ts';
+import { KafkaError, type KafkaClient } from './client.ts';
+import { createProducer, createWriter, inBatches, type WriteBatch } from './writing.ts';
 
 export interface SentMessage extends KeyedMessage {
   readonly key: Uint8Array | null;

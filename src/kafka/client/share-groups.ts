@@ -1,8 +1,8 @@
 /** Reads and sets the start offsets of share groups. Only for clusters that know these requests. */
-import { ErrorCode } from '../protocol/error-codes.js';
-import { alterShareGroupOffsets, describeShareGroupOffsets } from '../protocol/schemas/share-records.js';
-import type { KafkaClient } from './client.js';
-import type { CommittedOffset } from './group-offsets.js';
+import { ErrorCode } from '../protocol/error-codes.ts';
+import { alterShareGroupOffsets, describeShareGroupOffsets } from '../protocol/schemas/share-records.ts';
+import type { KafkaClient } from './client.ts';
+import type { CommittedOffset } from './group-offsets.ts';
 
 /** Leaves out the partitions that the group has not fetched yet. */
 export async function readStartOffsets(client: KafkaClient, groupId: string): Promise<CommittedOffset[]> {

@@ -1,7 +1,7 @@
 /** Aborts the transaction of another producer. */
-import { errorName } from '../protocol/error-codes.js';
-import { initProducerId } from '../protocol/schemas/records.js';
-import type { KafkaClient } from './client.js';
+import { errorName } from '../protocol/error-codes.ts';
+import { initProducerId } from '../protocol/schemas/records.ts';
+import type { KafkaClient } from './client.ts';
 
 const TRANSACTION_KEY = 1;
 

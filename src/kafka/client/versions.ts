@@ -2,9 +2,9 @@
  * The version in which the client sends each request. Kafka 2.8 and all later releases know them, and they identify
  * topics by name.
  */
-import type { Api } from '../protocol/api.js';
-import { createTopics, describeConfigs, incrementalAlterConfigs } from '../protocol/schemas/administration.js';
-import { metadata } from '../protocol/schemas/cluster.js';
+import type { Api } from '../protocol/api.ts';
+import { createTopics, describeConfigs, incrementalAlterConfigs } from '../protocol/schemas/administration.ts';
+import { metadata } from '../protocol/schemas/cluster.ts';
 import {
   consumerGroupDescribe,
   describeGroups,
@@ -12,12 +12,12 @@ import {
   listGroups,
   offsetCommit,
   offsetFetch,
-} from '../protocol/schemas/groups.js';
-import { deleteRecords, fetch, initProducerId, listOffsets, produce } from '../protocol/schemas/records.js';
-import { shareGroupDescribe } from '../protocol/schemas/share-groups.js';
-import { alterShareGroupOffsets, describeShareGroupOffsets } from '../protocol/schemas/share-records.js';
-import { streamsGroupDescribe } from '../protocol/schemas/streams-groups.js';
-import { must } from '../../base/errors/assert.js';
+} from '../protocol/schemas/groups.ts';
+import { deleteRecords, fetch, initProducerId, listOffsets, produce } from '../protocol/schemas/records.ts';
+import { shareGroupDescribe } from '../protocol/schemas/share-groups.ts';
+import { alterShareGroupOffsets, describeShareGroupOffsets } from '../protocol/schemas/share-records.ts';
+import { streamsGroupDescribe } from '../protocol/schemas/streams-groups.ts';
+import { must } from '../../base/errors/assert.ts';
 
 type Named = Pick<Api, 'key' | 'name'>;
 

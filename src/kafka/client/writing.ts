@@ -2,12 +2,12 @@
  * Writes messages with `acks=all`. Each call is an idempotent producer of its own, so a batch that is sent again after
  * a change of leaders is written once.
  */
-import { must } from '../../base/errors/assert.js';
-import { initProducerId, produce } from '../protocol/schemas/records.js';
-import { ErrorCode } from '../protocol/error-codes.js';
-import { NO_UUID } from '../protocol/fields.js';
-import { batchOf, type KeyedMessage } from '../protocol/records.js';
-import type { KafkaClient, TopicPartition } from './client.js';
+import { must } from '../../base/errors/assert.ts';
+import { initProducerId, produce } from '../protocol/schemas/records.ts';
+import { ErrorCode } from '../protocol/error-codes.ts';
+import { NO_UUID } from '../protocol/fields.ts';
+import { batchOf, type KeyedMessage } from '../protocol/records.ts';
+import type { KafkaClient, TopicPartition } from './client.ts';
 
 /** The batch size limit, well below Kafka's default `max.message.bytes` of 1,048,588. */
 const MAX_BATCH_BYTES = 512 * 1024;

@@ -2,8 +2,8 @@
  * Finds where the copy of a compacted topic ended. Both clusters remove outdated messages at their own times, so
  * neither offsets nor counts tell this.
  */
-import type { ReadMessage } from '../client/reading.js';
-import { areEqual, keyName } from './same-message.js';
+import type { ReadMessage } from '../client/reading.ts';
+import { areEqual, keyName } from './same-message.ts';
 
 interface Latest {
   /** The latest message with this key in the target. */

@@ -2,11 +2,11 @@
  * Finds where to resume copying a partition. An earlier run's checkpoints may lag behind its last messages, so whatever
  * follows them in the target is compared with the source.
  */
-import type { KafkaClient, TopicPartition } from '../client/client.js';
-import { findEnd, findStart, readPartition, type ReadMessage } from '../client/reading.js';
-import { findLastCopied } from './compacted.js';
-import type { Checkpoint, Position } from './positions.js';
-import { areEqual, findFirst } from './same-message.js';
+import type { KafkaClient, TopicPartition } from '../client/client.ts';
+import { findEnd, findStart, readPartition, type ReadMessage } from '../client/reading.ts';
+import { findLastCopied } from './compacted.ts';
+import type { Checkpoint, Position } from './positions.ts';
+import { areEqual, findFirst } from './same-message.ts';
 
 export interface Clusters {
   readonly source: KafkaClient;

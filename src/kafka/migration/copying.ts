@@ -1,18 +1,18 @@
 /** Copies the messages of a partition to another cluster, in their order and without those of aborted transactions. */
-import { compressGzip, GZIP, UNCOMPRESSED } from '../protocol/compression.js';
+import { compressGzip, GZIP, UNCOMPRESSED } from '../protocol/compression.ts';
 import {
   HEADER_BYTES,
   MAX_BATCH_RECORDS,
   resentBatch,
   rewriteBatch,
   type BatchHeader,
-} from '../protocol/record-batch.js';
-import { batchOf, type BatchOptions } from '../protocol/records.js';
-import { openValidRecords } from '../protocol/stored-records.js';
-import { KafkaError, type KafkaClient, type TopicPartition } from '../client/client.js';
-import { readBatches, readMessage, type ReadBatch, type ReadMessage } from '../client/reading.js';
-import { createBatchWriter, inBatches, type BatchMaker, type Producer } from '../client/writing.js';
-import type { Position } from './positions.js';
+} from '../protocol/record-batch.ts';
+import { batchOf, type BatchOptions } from '../protocol/records.ts';
+import { openValidRecords } from '../protocol/stored-records.ts';
+import { KafkaError, type KafkaClient, type TopicPartition } from '../client/client.ts';
+import { readBatches, readMessage, type ReadBatch, type ReadMessage } from '../client/reading.ts';
+import { createBatchWriter, inBatches, type BatchMaker, type Producer } from '../client/writing.ts';
+import type { Position } from './positions.ts';
 
 /** Smaller batches are joined, since each needs a request of its own. */
 const MIN_BATCH_BYTES = 64 * 1024;

@@ -1,13 +1,13 @@
 /** Commits the offsets of consumer groups in the target, each at the message that the group would read next. */
-import { KafkaError } from '../client/client.js';
-import { commitOffsets, findGroups, readOffsets, type CommittedOffset } from '../client/group-offsets.js';
-import { readStartOffsets, setStartOffsets } from '../client/share-groups.js';
-import type { Clusters } from './continuing.js';
-import { inParallel } from './in-parallel.js';
-import { PARTITIONS_AT_ONCE, type PlannedTopic } from './plan.js';
-import { checkpointKey, CHECKPOINT_GROUP } from './positions.js';
-import { hasCompaction } from './topics.js';
-import { translate, type Copied } from './translation.js';
+import { KafkaError } from '../client/client.ts';
+import { commitOffsets, findGroups, readOffsets, type CommittedOffset } from '../client/group-offsets.ts';
+import { readStartOffsets, setStartOffsets } from '../client/share-groups.ts';
+import type { Clusters } from './continuing.ts';
+import { inParallel } from './in-parallel.ts';
+import { PARTITIONS_AT_ONCE, type PlannedTopic } from './plan.ts';
+import { checkpointKey, CHECKPOINT_GROUP } from './positions.ts';
+import { hasCompaction } from './topics.ts';
+import { translate, type Copied } from './translation.ts';
 
 export interface GroupsReport {
   /** Groups whose offsets are in the target now. */

@@ -2,7 +2,7 @@
  * Settings that would hinder the copying, so a topic gets them after its messages. Topics may have messages that are
  * older than their settings, and small messages are joined to larger batches.
  */
-import type { Settings } from './topics.js';
+import type { Settings } from './topics.ts';
 
 /** Settings with which the target would change timestamps or refuse old ones. */
 const OF_TIMESTAMPS: ReadonlySet<string> = new Set([

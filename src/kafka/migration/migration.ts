@@ -3,19 +3,19 @@
  * at any time, and a later run continues.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { must } from '../../base/errors/assert.js';
-import { KafkaError, type KafkaClient } from '../client/client.js';
-import { createProducer } from '../client/writing.js';
-import type { Clusters } from './continuing.js';
-import { copyPartition, type Copying } from './copying.js';
-import { migrateGroups, type GroupsReport } from './groups.js';
-import { inParallel } from './in-parallel.js';
-import { splitSettings } from './later-settings.js';
-import { PARTITIONS_AT_ONCE, type PlannedPartition, type PlannedTopic } from './plan.js';
-import { writeCheckpoints, type Checkpoint } from './positions.js';
-import { rangeText } from './source-warnings.js';
-import { TargetSettings } from './target-settings.js';
-import { createTopic, readSettings, topicsOf } from './topics.js';
+import { must } from '../../base/errors/assert.ts';
+import { KafkaError, type KafkaClient } from '../client/client.ts';
+import { createProducer } from '../client/writing.ts';
+import type { Clusters } from './continuing.ts';
+import { copyPartition, type Copying } from './copying.ts';
+import { migrateGroups, type GroupsReport } from './groups.ts';
+import { inParallel } from './in-parallel.ts';
+import { splitSettings } from './later-settings.ts';
+import { PARTITIONS_AT_ONCE, type PlannedPartition, type PlannedTopic } from './plan.ts';
+import { writeCheckpoints, type Checkpoint } from './positions.ts';
+import { rangeText } from './source-warnings.ts';
+import { TargetSettings } from './target-settings.ts';
+import { createTopic, readSettings, topicsOf } from './topics.ts';
 
 export interface Counts {
   /** The number of messages that this run has copied. */

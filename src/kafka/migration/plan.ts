@@ -1,11 +1,11 @@
 /** Compares both clusters before anything is written, and finds what is missing in the target and what prevents it. */
-import { must } from '../../base/errors/assert.js';
-import { KafkaError, type ClusterDescription, type TopicPartition } from '../client/client.js';
-import { findEnd, findStart } from '../client/reading.js';
-import { findRemaining, type Clusters, type Remaining } from './continuing.js';
-import { inParallel } from './in-parallel.js';
-import { checkpointKey, readCheckpoints, type Checkpoint, type Position } from './positions.js';
-import { findHeldBack, findOverdue } from './source-warnings.js';
+import { must } from '../../base/errors/assert.ts';
+import { KafkaError, type ClusterDescription, type TopicPartition } from '../client/client.ts';
+import { findEnd, findStart } from '../client/reading.ts';
+import { findRemaining, type Clusters, type Remaining } from './continuing.ts';
+import { inParallel } from './in-parallel.ts';
+import { checkpointKey, readCheckpoints, type Checkpoint, type Position } from './positions.ts';
+import { findHeldBack, findOverdue } from './source-warnings.ts';
 import {
   alterSettings,
   createTopic,
@@ -16,7 +16,7 @@ import {
   type Refusal,
   type Settings,
   type Topic,
-} from './topics.js';
+} from './topics.ts';
 
 export interface PlannedPartition {
   readonly topicPartition: TopicPartition;

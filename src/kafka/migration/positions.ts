@@ -2,8 +2,8 @@
  * Records in the target how far each partition was copied, so that a later run resumes there. These checkpoints are the
  * committed offsets of a consumer group, which Kafka keeps apart from the topics and shows with its tools.
  */
-import type { KafkaClient, TopicPartition } from '../client/client.js';
-import { commitOffsets, readOffsets } from '../client/group-offsets.js';
+import type { KafkaClient, TopicPartition } from '../client/client.ts';
+import { commitOffsets, readOffsets } from '../client/group-offsets.ts';
 
 /** The consumer group that stores the checkpoints. It has no members. */
 export const CHECKPOINT_GROUP = 'conclave-migration';

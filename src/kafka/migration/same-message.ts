@@ -1,5 +1,5 @@
 /** Recognises the messages of one cluster in another, where they have other offsets. */
-import type { ReadMessage } from '../client/reading.js';
+import type { ReadMessage } from '../client/reading.ts';
 
 export function areEqual(one: ReadMessage, other: ReadMessage): boolean {
   return (

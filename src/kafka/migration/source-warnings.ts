@@ -1,8 +1,8 @@
 /** Finds messages of the source that a run cannot copy yet, or that the target will not keep. */
-import { readMarker } from '../protocol/record-batch.js';
-import type { KafkaClient, TopicPartition } from '../client/client.js';
-import { findEnd, findHighWatermark, findOffset, readUncommitted } from '../client/reading.js';
-import type { Settings } from './topics.js';
+import { readMarker } from '../protocol/record-batch.ts';
+import type { KafkaClient, TopicPartition } from '../client/client.ts';
+import { findEnd, findHighWatermark, findOffset, readUncommitted } from '../client/reading.ts';
+import type { Settings } from './topics.ts';
 
 /** `end` is not part of the range. */
 export function rangeText({ topic, partition }: TopicPartition, from: number, end: number): string {

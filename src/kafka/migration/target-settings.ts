@@ -2,10 +2,10 @@
  * The settings of one topic in the target before, during and after the copy. A message may be older than a setting
  * that forbids it, so a limit that the target enforces is lifted until the messages are there.
  */
-import { must } from '../../base/errors/assert.js';
-import { KafkaError, type KafkaClient } from '../client/client.js';
-import { splitSettings } from './later-settings.js';
-import { alterSettings, hasCompaction, readSettings, type Settings, type Topic, type TopicSettings } from './topics.js';
+import { must } from '../../base/errors/assert.ts';
+import { KafkaError, type KafkaClient } from '../client/client.ts';
+import { splitSettings } from './later-settings.ts';
+import { alterSettings, hasCompaction, readSettings, type Settings, type Topic, type TopicSettings } from './topics.ts';
 
 type Changes = ReadonlyMap<string, string | null>;
 

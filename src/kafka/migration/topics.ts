@@ -1,7 +1,7 @@
 /** Describes the topics of a cluster with their explicit settings, and creates them in another one. */
-import { createTopics, describeConfigs, incrementalAlterConfigs } from '../protocol/schemas/administration.js';
-import { ErrorCode, errorName } from '../protocol/error-codes.js';
-import type { ClusterDescription, KafkaClient } from '../client/client.js';
+import { createTopics, describeConfigs, incrementalAlterConfigs } from '../protocol/schemas/administration.ts';
+import { ErrorCode, errorName } from '../protocol/error-codes.ts';
+import type { ClusterDescription, KafkaClient } from '../client/client.ts';
 
 export interface Topic {
   readonly name: string;

@@ -2,12 +2,12 @@
  * Translates source offsets to target offsets. The target has the same messages, but neither transaction markers nor
  * compaction gaps, so its offsets follow from counting messages.
  */
-import { openRecords } from '../protocol/stored-records.js';
-import type { TopicPartition } from '../client/client.js';
-import { findStart, readBatches, readPartition, type ReadBatch, type ReadMessage } from '../client/reading.js';
-import { messagesOf, type Clusters } from './continuing.js';
-import type { Position } from './positions.js';
-import { areEqual, findFirst } from './same-message.js';
+import { openRecords } from '../protocol/stored-records.ts';
+import type { TopicPartition } from '../client/client.ts';
+import { findStart, readBatches, readPartition, type ReadBatch, type ReadMessage } from '../client/reading.ts';
+import { messagesOf, type Clusters } from './continuing.ts';
+import type { Position } from './positions.ts';
+import { areEqual, findFirst } from './same-message.ts';
 
 export interface Copied {
   readonly topicPartition: TopicPartition;

@@ -1,6 +1,6 @@
 /** One API of Kafka's protocol: its key, its versions, and the fields of its request and response. */
-import { codecOf, type MessageCodec } from './codec.js';
-import type { Draft, Fields, Message } from './fields.js';
+import { codecOf, type MessageCodec } from './codec.ts';
+import type { Draft, Fields, Message } from './fields.ts';
 
 export interface Api<Request extends Fields = Fields, Response extends Fields = Fields> {
   readonly key: number;

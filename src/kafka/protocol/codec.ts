@@ -2,10 +2,10 @@
  * Encodes and decodes messages from their tables of fields. For each message and version, it is determined once which
  * fields exist, and whether the version is flexible (KIP-482: compact lengths, tagged fields).
  */
-import { must, unreachable } from '../../base/errors/assert.js';
-import { mayHaveBrokerIds, withShiftedIds } from './broker-ids.js';
-import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
-import type { Draft, Field, Fields, Message, ScalarType } from './fields.js';
+import { must, unreachable } from '../../base/errors/assert.ts';
+import { mayHaveBrokerIds, withShiftedIds } from './broker-ids.ts';
+import { ByteReader, ByteWriter, MalformedMessage } from './bytes.ts';
+import type { Draft, Field, Fields, Message, ScalarType } from './fields.ts';
 
 /** The codec of one field in one version. */
 interface Codec<Value = unknown> {

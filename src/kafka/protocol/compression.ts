@@ -1,10 +1,10 @@
 /** The compression of the records in a batch, by the number that its header contains. */
 import { constants, gunzipSync, gzipSync, inflateRawSync } from 'node:zlib';
-import { type ByteReader, MalformedMessage } from './bytes.js';
-import { MAX_DECOMPRESSED_BYTES, ContentTooLarge } from './decompressed-bytes.js';
-import { decompressLz4, frameLz4, readLz4Descriptor } from './lz4.js';
-import { decompressSnappy, frameSnappy } from './snappy.js';
-import { decompressZstd, frameZstd, readZstdMagic } from './zstd.js';
+import { type ByteReader, MalformedMessage } from './bytes.ts';
+import { MAX_DECOMPRESSED_BYTES, ContentTooLarge } from './decompressed-bytes.ts';
+import { decompressLz4, frameLz4, readLz4Descriptor } from './lz4.ts';
+import { decompressSnappy, frameSnappy } from './snappy.ts';
+import { decompressZstd, frameZstd, readZstdMagic } from './zstd.ts';
 
 export const UNCOMPRESSED = 0;
 export const GZIP = 1;

@@ -1,5 +1,5 @@
 /** Collects the output of a decompressor, which repeats parts of what it has already written. */
-import { MalformedMessage } from './bytes.js';
+import { MalformedMessage } from './bytes.ts';
 
 const FIRST_BYTES = 64 * 1024;
 /** Up to this length, a loop is faster than a call that copies memory. Most parts are much shorter. */

@@ -1,7 +1,7 @@
 /** Finds which messages a consumer gets from the batches of a Fetch response. */
-import { must } from '../../base/errors/assert.js';
-import { AbortedTransactions, readHeader, type AbortedStart } from './record-batch.js';
-import { openValidRecords } from './stored-records.js';
+import { must } from '../../base/errors/assert.ts';
+import { AbortedTransactions, readHeader, type AbortedStart } from './record-batch.ts';
+import { openValidRecords } from './stored-records.ts';
 
 /**
  * The offsets and the number of the messages from `start` on, in batches of a log. Null: there are none. `aborted`: the

@@ -2,7 +2,7 @@
  * Assembles frames from the chunks of a connection. A frame is joined only once it is complete, since joining at every
  * chunk would take quadratic time.
  */
-import { MalformedMessage } from './bytes.js';
+import { MalformedMessage } from './bytes.ts';
 
 const LENGTH_BYTES = 4;
 /** Kafka's `socket.request.max.bytes`. */

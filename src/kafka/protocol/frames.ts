@@ -2,12 +2,12 @@
  * The frames of a connection. Each has a length, a header and a message. The header of a request names the API and the
  * version of the message.
  */
-import type { Api, RequestOf } from './api.js';
-import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
-import type { Draft, Fields, Message } from './fields.js';
-import { checkBatches, checkEntries, RequestBudget } from './request-limits.js';
-import { apiVersions } from './schemas/cluster.js';
-import { produce } from './schemas/records.js';
+import type { Api, RequestOf } from './api.ts';
+import { ByteReader, ByteWriter, MalformedMessage } from './bytes.ts';
+import type { Draft, Fields, Message } from './fields.ts';
+import { checkBatches, checkEntries, RequestBudget } from './request-limits.ts';
+import { apiVersions } from './schemas/cluster.ts';
+import { produce } from './schemas/records.ts';
 
 export interface RequestHeader {
   readonly apiKey: number;

@@ -1,7 +1,7 @@
 /** Reads and writes frames of LZ4. */
-import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
-import { DecompressedBytes, viewOf } from './decompressed-bytes.js';
-import { xxhash32 } from './xxhash32.js';
+import { ByteReader, ByteWriter, MalformedMessage } from './bytes.ts';
+import { DecompressedBytes, viewOf } from './decompressed-bytes.ts';
+import { xxhash32 } from './xxhash32.ts';
 
 const MAGIC = 0x184d2204;
 const VERSION_1 = 0x40;

@@ -3,8 +3,8 @@
  * The records themselves stay opaque. The checksum covers only what follows it, so changing the base offset or the
  * leader epoch needs no new one.
  */
-import { must } from '../../base/errors/assert.js';
-import { crc32c } from './crc32c.js';
+import { must } from '../../base/errors/assert.ts';
+import { crc32c } from './crc32c.ts';
 
 const BASE_OFFSET = 0;
 const LENGTH = 8;

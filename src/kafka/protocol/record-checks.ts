@@ -1,6 +1,6 @@
 /** Reads the records of a new batch as closely as Apache Kafka does before it accepts them. */
-import { ByteReader, MalformedMessage } from './bytes.js';
-import type { BatchHeader } from './record-batch.js';
+import { ByteReader, MalformedMessage } from './bytes.ts';
+import type { BatchHeader } from './record-batch.ts';
 
 const MAX_VARINT_BYTES = 5;
 

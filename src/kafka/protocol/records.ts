@@ -1,8 +1,8 @@
 /** Encodes batches as producers do, without compression, and decodes them as consumers do. */
-import { ByteWriter } from './bytes.js';
-import { crc32c } from './crc32c.js';
-import { batchesIn, HEADER_BYTES, TRANSACTIONAL } from './record-batch.js';
-import { openRecords, type StoredRecord } from './stored-records.js';
+import { ByteWriter } from './bytes.ts';
+import { crc32c } from './crc32c.ts';
+import { batchesIn, HEADER_BYTES, TRANSACTIONAL } from './record-batch.ts';
+import { openRecords, type StoredRecord } from './stored-records.ts';
 
 export interface BatchOptions {
   readonly count?: number;

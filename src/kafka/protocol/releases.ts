@@ -3,8 +3,8 @@
  * releases' own message definitions. Until 3.2 they describe a broker with ZooKeeper. From 3.3 on they describe one
  * with KRaft, together with the APIs that only ZooKeeper had then.
  */
-import type { Api } from './api.js';
-import { CHANGES, SETTING_CHANGES } from './release-changes.js';
+import type { Api } from './api.ts';
+import { CHANGES, SETTING_CHANGES } from './release-changes.ts';
 
 const NEWEST_MINORS = { 2: 8, 3: 9, 4: 4 };
 

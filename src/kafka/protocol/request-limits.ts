@@ -2,10 +2,10 @@
  * The limits for one request, as documented on the limits page. Two bytes of a request can decode into a 100-byte
  * object, so the frame size does not bound its memory use.
  */
-import type { RequestOf } from './api.js';
-import type { produce } from './schemas/records.js';
-import { MalformedMessage, type ReadBudget } from './bytes.js';
-import { MAX_BATCH_RECORDS, readHeader } from './record-batch.js';
+import type { RequestOf } from './api.ts';
+import type { produce } from './schemas/records.ts';
+import { MalformedMessage, type ReadBudget } from './bytes.ts';
+import { MAX_BATCH_RECORDS, readHeader } from './record-batch.ts';
 
 /** The items of all lists together, and tagged fields. */
 export const MAX_REQUEST_ITEMS = 200_000;

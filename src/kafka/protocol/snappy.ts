@@ -1,6 +1,6 @@
 /** Reads and writes Snappy, either as one block or in the frames of the Java library, which Kafka's clients use. */
-import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
-import { DecompressedBytes, viewOf } from './decompressed-bytes.js';
+import { ByteReader, ByteWriter, MalformedMessage } from './bytes.ts';
+import { DecompressedBytes, viewOf } from './decompressed-bytes.ts';
 
 const FRAMED = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0]);
 /** The magic bytes above and two version numbers. */

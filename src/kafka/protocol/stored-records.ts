@@ -1,7 +1,7 @@
 /** The records of a batch in a log, with any compression: their keys, and copies of the batch with fewer of them. */
-import { must } from '../../base/errors/assert.js';
-import { ByteReader, ByteWriter, encodeSignedVarlong, lengthOfSignedVarint, MalformedMessage } from './bytes.js';
-import { compressGzip, decompress, GZIP, UNCOMPRESSED } from './compression.js';
+import { must } from '../../base/errors/assert.ts';
+import { ByteReader, ByteWriter, encodeSignedVarlong, lengthOfSignedVarint, MalformedMessage } from './bytes.ts';
+import { compressGzip, decompress, GZIP, UNCOMPRESSED } from './compression.ts';
 import {
   exactBaseTimestamp,
   HEADER_BYTES,
@@ -9,7 +9,7 @@ import {
   readHeader,
   rewriteBatch,
   setMaxTimestamp,
-} from './record-batch.js';
+} from './record-batch.ts';
 
 export interface StoredRecord {
   readonly offset: number;

@@ -1,7 +1,7 @@
 /** Reads and writes Zstandard frames. */
 import { zstdDecompressSync } from 'node:zlib';
-import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
-import { MAX_DECOMPRESSED_BYTES } from './decompressed-bytes.js';
+import { ByteReader, ByteWriter, MalformedMessage } from './bytes.ts';
+import { MAX_DECOMPRESSED_BYTES } from './decompressed-bytes.ts';
 
 const MAGIC = 0xfd2fb528;
 const IS_SINGLE_SEGMENT = 0x20;

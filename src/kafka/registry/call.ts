@@ -1,9 +1,9 @@
 /** One request to the registry's API as its handlers see it, and what its path and query select. */
-import { wayOut } from '../../base/errors/strict-advice.js';
-import { DEFAULT_CONTEXT, GLOBAL_CONTEXT, inContext, splitSubject } from './contexts.js';
-import { RegistryError, subjectNotFound } from './errors.js';
-import { isNumber, type Change, type Fields, type Version } from './records.js';
-import { isRetired, RETIRED, type RegistryState } from './state.js';
+import { wayOut } from '../../base/errors/strict-advice.ts';
+import { DEFAULT_CONTEXT, GLOBAL_CONTEXT, inContext, splitSubject } from './contexts.ts';
+import { RegistryError, subjectNotFound } from './errors.ts';
+import { isNumber, type Change, type Fields, type Version } from './records.ts';
+import { isRetired, RETIRED, type RegistryState } from './state.ts';
 
 export interface RegistryContext {
   readonly state: RegistryState;

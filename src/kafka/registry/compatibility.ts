@@ -7,13 +7,13 @@ import {
   versionNumber,
   type Call,
   type Outcome,
-} from './call.js';
-import { propertyOf, type Contract } from './contracts.js';
-import { RegistryError } from './errors.js';
-import { InvalidSchema, Undecidable } from './formats/format.js';
-import { checkValidationErrors, readPosted, type Posted } from './posted.js';
-import type { Version } from './records.js';
-import { configOf } from './settings.js';
+} from './call.ts';
+import { propertyOf, type Contract } from './contracts.ts';
+import { RegistryError } from './errors.ts';
+import { InvalidSchema, Undecidable } from './formats/format.ts';
+import { checkValidationErrors, readPosted, type Posted } from './posted.ts';
+import type { Version } from './records.ts';
+import { configOf } from './settings.ts';
 
 /** The characters of an earlier schema that a message repeats. */
 const MAX_SHOWN = 10_000;

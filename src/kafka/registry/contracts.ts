@@ -2,7 +2,7 @@
  * The metadata and the rules that come with a schema. Clients act on them. The registry merges them with the settings
  * of a subject, and counts them as a part of the schema's identity.
  */
-import { isObject } from '../../base/input/objects.js';
+import { isObject } from '../../base/input/objects.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 

@@ -2,12 +2,12 @@
  * Deletes contexts, subjects and versions. A soft deletion hides them, and only a subsequent permanent deletion removes
  * their ids.
  */
-import { checkSubject, isSet, respond, versionOf, versionsOf, type Call, type Outcome } from './call.js';
-import { contextOf } from './contexts.js';
-import { RegistryError } from './errors.js';
-import { removing, storing, type Change, type Version } from './records.js';
-import { checkWritable } from './settings.js';
-import { isRetired } from './state.js';
+import { checkSubject, isSet, respond, versionOf, versionsOf, type Call, type Outcome } from './call.ts';
+import { contextOf } from './contexts.ts';
+import { RegistryError } from './errors.ts';
+import { removing, storing, type Change, type Version } from './records.ts';
+import { checkWritable } from './settings.ts';
+import { isRetired } from './state.ts';
 
 const PERMANENTLY = 'Set permanent=true to delete permanently.';
 const FIRST = 'was not deleted first before being permanently deleted.';

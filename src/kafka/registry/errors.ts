@@ -1,5 +1,5 @@
 /** The errors of the registry's API, with the codes of Confluent's. */
-import type { Unresolved } from './formats/format.js';
+import type { Unresolved } from './formats/format.ts';
 
 export const RegistryCode = {
   BAD_REQUEST: 400,

@@ -1,6 +1,6 @@
 /** The faults that a test has given to the registry, and which of them hits a request. */
-import { takeHit, type FaultCounts } from '../../base/collections/fault-counts.js';
-import { fits } from '../../base/text/wildcards.js';
+import { takeHit, type FaultCounts } from '../../base/collections/fault-counts.ts';
+import { fits } from '../../base/text/wildcards.ts';
 
 /** See `RegistryFault`. A selector that is null selects all. */
 export interface RegistryDisturbance {

@@ -1,11 +1,11 @@
 /** The messages between the registry's thread and the host. */
 import type { MessagePort } from 'node:worker_threads';
-import type { AskRegistry } from './codec.js';
-import type { RegistryCall, RegistryDisturbance } from './faults.js';
-import type { Listening } from './http.js';
-import type { Change, Fields } from './records.js';
-import type { RegistryFinding } from './call.js';
-import type { Unresolved } from './formats/format.js';
+import type { AskRegistry } from './codec.ts';
+import type { RegistryCall, RegistryDisturbance } from './faults.ts';
+import type { Listening } from './http.ts';
+import type { Change, Fields } from './records.ts';
+import type { RegistryFinding } from './call.ts';
+import type { Unresolved } from './formats/format.ts';
 
 export interface RegistryConfig extends Listening {
   /** 0 picks any free port. */

@@ -1,9 +1,9 @@
 /** The registry's HTTP layer: which callers are allowed, and how bodies and errors are written. */
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { isIP } from 'node:net';
-import { RegistryError } from './errors.js';
-import { readObject, type Fields } from './records.js';
-import type { RegistryRequest } from './routes.js';
+import { RegistryError } from './errors.ts';
+import { readObject, type Fields } from './records.ts';
+import type { RegistryRequest } from './routes.ts';
 
 const MAX_BODY_BYTES = 4 * 1024 * 1024;
 const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json';

@@ -1,12 +1,12 @@
 /** Finds the version of a subject that is the same as a posted schema. */
 import { isDeepStrictEqual } from 'node:util';
-import { inAnyContext, isSet, refusesLikeConfluent, respond, versionsOf, type Call, type Outcome } from './call.js';
-import { identityOf, propertyOf, VERSION_PROPERTY, withVersion } from './contracts.js';
-import { RegistryError } from './errors.js';
-import { InvalidSchema } from './formats/format.js';
-import { checkValidationErrors, completed, readPosted, type Posted } from './posted.js';
-import { showVersion } from './reading.js';
-import { hashOf, type Version } from './records.js';
+import { inAnyContext, isSet, refusesLikeConfluent, respond, versionsOf, type Call, type Outcome } from './call.ts';
+import { identityOf, propertyOf, VERSION_PROPERTY, withVersion } from './contracts.ts';
+import { RegistryError } from './errors.ts';
+import { InvalidSchema } from './formats/format.ts';
+import { checkValidationErrors, completed, readPosted, type Posted } from './posted.ts';
+import { showVersion } from './reading.ts';
+import { hashOf, type Version } from './records.ts';
 
 export function lookUp(call: Call): Outcome {
   const withDeleted = isSet(call, 'deleted');

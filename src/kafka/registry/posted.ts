@@ -1,13 +1,13 @@
 /** The schema in the body of a request: how it is read, completed from its subject, and checked as a new one. */
-import { isSet, refusesLikeConfluent, type Call } from './call.js';
-import { fullSubject } from './contexts.js';
-import { mergeMetadata, mergeRuleSets, propertyOf, VERSION_PROPERTY, withVersion, type Contract } from './contracts.js';
-import { RegistryError } from './errors.js';
-import { InvalidSchema, type ValidationError, type ParsedSchema } from './formats/format.js';
-import { MAX_SCHEMA_BYTES } from './formats/limits.js';
-import type { Reference } from './formats/parse-schema.js';
-import { readContent, type SchemaContent } from './records.js';
-import { configOf, isImporting } from './settings.js';
+import { isSet, refusesLikeConfluent, type Call } from './call.ts';
+import { fullSubject } from './contexts.ts';
+import { mergeMetadata, mergeRuleSets, propertyOf, VERSION_PROPERTY, withVersion, type Contract } from './contracts.ts';
+import { RegistryError } from './errors.ts';
+import { InvalidSchema, type ValidationError, type ParsedSchema } from './formats/format.ts';
+import { MAX_SCHEMA_BYTES } from './formats/limits.ts';
+import type { Reference } from './formats/parse-schema.ts';
+import { readContent, type SchemaContent } from './records.ts';
+import { configOf, isImporting } from './settings.ts';
 
 const WITHOUT_VALIDATION =
   'to let an old schema in, start the registry with --no-validate-new-schemas or validateNewSchemas: false';

@@ -1,11 +1,11 @@
 /** The calls that read subjects, versions and schemas. */
-import { inAnyContext, isSet, pageOf, respond, versionOf, versionsOf, type Call, type Outcome } from './call.js';
-import { contextOf, fullSubject, splitSubject, withFullReferences } from './contexts.js';
-import { propertyOf, rulesOf } from './contracts.js';
-import { RegistryError } from './errors.js';
-import { describeVersion, type Fields, type Version } from './records.js';
-import { aliasedBy } from './settings.js';
-import { isRetired } from './state.js';
+import { inAnyContext, isSet, pageOf, respond, versionOf, versionsOf, type Call, type Outcome } from './call.ts';
+import { contextOf, fullSubject, splitSubject, withFullReferences } from './contexts.ts';
+import { propertyOf, rulesOf } from './contracts.ts';
+import { RegistryError } from './errors.ts';
+import { describeVersion, type Fields, type Version } from './records.ts';
+import { aliasedBy } from './settings.ts';
+import { isRetired } from './state.ts';
 
 /** In a subject prefix, this stands for all contexts. */
 const ANY_CONTEXT = ':*:';

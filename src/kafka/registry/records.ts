@@ -3,9 +3,9 @@
  * key's fields is fixed, since compaction compares their bytes.
  */
 import { createHash } from 'node:crypto';
-import { isObject } from '../../base/input/objects.js';
-import { identityOf, type Contract, type Fields } from './contracts.js';
-import type { Reference, SchemaText } from './formats/parse-schema.js';
+import { isObject } from '../../base/input/objects.ts';
+import { identityOf, type Contract, type Fields } from './contracts.ts';
+import type { Reference, SchemaText } from './formats/parse-schema.ts';
 
 export const SCHEMAS_TOPIC = '_schemas';
 

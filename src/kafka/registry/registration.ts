@@ -1,12 +1,12 @@
 /** Registers a schema under a subject: finds it there, or gives it a version and an id. */
-import { checkSubject, isSet, refusesLikeConfluent, respond, type Call, type Outcome } from './call.js';
-import { findConflicts } from './compatibility.js';
-import { contextOf, DEFAULT_CONTEXT } from './contexts.js';
-import { RegistryError } from './errors.js';
-import { InvalidSchema } from './formats/format.js';
-import { findSame } from './lookup.js';
-import { checkValidationErrors, completed, readPosted, type Posted } from './posted.js';
-import { showVersion } from './reading.js';
+import { checkSubject, isSet, refusesLikeConfluent, respond, type Call, type Outcome } from './call.ts';
+import { findConflicts } from './compatibility.ts';
+import { contextOf, DEFAULT_CONTEXT } from './contexts.ts';
+import { RegistryError } from './errors.ts';
+import { InvalidSchema } from './formats/format.ts';
+import { findSame } from './lookup.ts';
+import { checkValidationErrors, completed, readPosted, type Posted } from './posted.ts';
+import { showVersion } from './reading.ts';
 import {
   guidOf,
   hashOf,
@@ -18,9 +18,9 @@ import {
   type Fields,
   type SchemaContent,
   type Version,
-} from './records.js';
-import { checkRules, checkWritable, configOf, CONTRACT_SETTINGS, isImporting } from './settings.js';
-import { isRetired } from './state.js';
+} from './records.ts';
+import { checkRules, checkWritable, configOf, CONTRACT_SETTINGS, isImporting } from './settings.ts';
+import { isRetired } from './state.ts';
 
 /** This version number requests the next version, even for a schema that an earlier version has. */
 const NEXT = -1;

@@ -1,11 +1,11 @@
 /** The registry without its sockets: it responds to requests, and makes their changes one after the other. */
-import { KafkaClient, KafkaError, MissingTopic, type Transport } from '../client/client.js';
-import type { Outcome, RegistryContext } from './call.js';
-import { RegistryError } from './errors.js';
-import { SCHEMAS_TOPIC, type Change } from './records.js';
-import { decide, type RegistryRequest } from './routes.js';
-import { RegistryState } from './state.js';
-import { SchemasTopic } from './topic.js';
+import { KafkaClient, KafkaError, MissingTopic, type Transport } from '../client/client.ts';
+import type { Outcome, RegistryContext } from './call.ts';
+import { RegistryError } from './errors.ts';
+import { SCHEMAS_TOPIC, type Change } from './records.ts';
+import { decide, type RegistryRequest } from './routes.ts';
+import { RegistryState } from './state.ts';
+import { SchemasTopic } from './topic.ts';
 
 /**
  * How long a request waits for records that others have written to the topic. It is then served from the registry's

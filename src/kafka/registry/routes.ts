@@ -1,17 +1,17 @@
 /** The paths of Confluent's REST API. A request becomes a response, and the changes that must be committed first. */
-import { pageOf, respond, type Call, type Outcome, type RegistryContext } from './call.js';
-import { testCompatibility } from './compatibility.js';
-import { fullSubject, inContext } from './contexts.js';
-import { deleteContext, deleteSubject, deleteVersion } from './deletion.js';
-import { RegistryError } from './errors.js';
-import { InvalidSchema } from './formats/format.js';
-import { SCHEMA_TYPES } from './formats/parse-schema.js';
-import { lookUp } from './lookup.js';
-import * as reading from './reading.js';
-import { holdersOfGuid, holdersOfId, namedVersion } from './reading.js';
-import type { Fields } from './records.js';
-import { register } from './registration.js';
-import { aliasedBy, deleteSettings, readSettings, updateConfig, updateMode } from './settings.js';
+import { pageOf, respond, type Call, type Outcome, type RegistryContext } from './call.ts';
+import { testCompatibility } from './compatibility.ts';
+import { fullSubject, inContext } from './contexts.ts';
+import { deleteContext, deleteSubject, deleteVersion } from './deletion.ts';
+import { RegistryError } from './errors.ts';
+import { InvalidSchema } from './formats/format.ts';
+import { SCHEMA_TYPES } from './formats/parse-schema.ts';
+import { lookUp } from './lookup.ts';
+import * as reading from './reading.ts';
+import { holdersOfGuid, holdersOfId, namedVersion } from './reading.ts';
+import type { Fields } from './records.ts';
+import { register } from './registration.ts';
+import { aliasedBy, deleteSettings, readSettings, updateConfig, updateMode } from './settings.ts';
 
 export interface RegistryRequest {
   readonly method: string;

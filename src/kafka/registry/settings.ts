@@ -1,11 +1,11 @@
 /** The configurations and modes: of subjects, of contexts, and of the whole registry. */
-import { isObject } from '../../base/input/objects.js';
-import { checkSubject, isSet, refusesLikeConfluent, respond, type Call, type Outcome } from './call.js';
-import { contextOf, fullSubject, GLOBAL_CONTEXT, inContext, splitSubject } from './contexts.js';
-import { findInvalidRule, mergeMetadata } from './contracts.js';
-import { RegistryError, subjectNotFound } from './errors.js';
-import { removing, type Change, type Fields } from './records.js';
-import type { RegistryState } from './state.js';
+import { isObject } from '../../base/input/objects.ts';
+import { checkSubject, isSet, refusesLikeConfluent, respond, type Call, type Outcome } from './call.ts';
+import { contextOf, fullSubject, GLOBAL_CONTEXT, inContext, splitSubject } from './contexts.ts';
+import { findInvalidRule, mergeMetadata } from './contracts.ts';
+import { RegistryError, subjectNotFound } from './errors.ts';
+import { removing, type Change, type Fields } from './records.ts';
+import type { RegistryState } from './state.ts';
 
 const LEVELS = ['NONE', ...['BACKWARD', 'FORWARD', 'FULL'].flatMap((level) => [level, `${level}_TRANSITIVE`])];
 const MODES = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT', 'FORWARD'];

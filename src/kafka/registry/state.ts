@@ -1,7 +1,7 @@
 /** What the registry knows: the result of the records in its topic, in their order. */
-import { contextOf, DEFAULT_CONTEXT, fullSubject, inContext, splitSubject, withFullReferences } from './contexts.js';
-import { InvalidSchema, type ParsedSchema } from './formats/format.js';
-import { parseSchema, type Reference, type SchemaText } from './formats/parse-schema.js';
+import { contextOf, DEFAULT_CONTEXT, fullSubject, inContext, splitSubject, withFullReferences } from './contexts.ts';
+import { InvalidSchema, type ParsedSchema } from './formats/format.ts';
+import { parseSchema, type Reference, type SchemaText } from './formats/parse-schema.ts';
 import {
   guidOf,
   hashOf,
@@ -11,7 +11,7 @@ import {
   type Fields,
   type SchemaContent,
   type Version,
-} from './records.js';
+} from './records.ts';
 
 /**
  * The schemas from before a reset are the soft-deleted versions of this subject in each context, each with its id as

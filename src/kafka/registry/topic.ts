@@ -1,13 +1,13 @@
 /** Keeps the registry's state in sync with its topic: reads new records, and writes changes with `acks=all`. */
-import { KafkaError, type KafkaClient } from '../client/client.js';
-import { findEnd, findStart, readPartition } from '../client/reading.js';
-import { createProducer, createWriter, inBatches, type WriteBatch } from '../client/writing.js';
-import { alterSettings, createTopic } from '../migration/topics.js';
-import { NO_UUID } from '../protocol/fields.js';
-import { metadata } from '../protocol/schemas/cluster.js';
-import { contextOf } from './contexts.js';
-import { readRecord, SCHEMAS_TOPIC, storing, writeRecord, type Change, type Version } from './records.js';
-import { isRetired, type RegistryState } from './state.js';
+import { KafkaError, type KafkaClient } from '../client/client.ts';
+import { findEnd, findStart, readPartition } from '../client/reading.ts';
+import { createProducer, createWriter, inBatches, type WriteBatch } from '../client/writing.ts';
+import { alterSettings, createTopic } from '../migration/topics.ts';
+import { NO_UUID } from '../protocol/fields.ts';
+import { metadata } from '../protocol/schemas/cluster.ts';
+import { contextOf } from './contexts.ts';
+import { readRecord, SCHEMAS_TOPIC, storing, writeRecord, type Change, type Version } from './records.ts';
+import { isRetired, type RegistryState } from './state.ts';
 
 const PLACE = { topic: SCHEMAS_TOPIC, partition: 0 };
 const COMPACTED = new Map([['cleanup.policy', 'compact']]);

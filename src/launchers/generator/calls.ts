@@ -1,7 +1,7 @@
 /** The calls of the launchers, read from the table of operations, in a form that suits any language. */
-import type { LaunchOptions } from '../../cli/launch/launch-command.js';
-import { must } from '../../base/errors/assert.js';
-import { OPERATIONS, parametersOf, type Call, type Operation } from '../../service/api/operations.js';
+import type { LaunchOptions } from '../../cli/launch/launch-command.ts';
+import { must } from '../../base/errors/assert.ts';
+import { OPERATIONS, parametersOf, type Call, type Operation } from '../../service/api/operations.ts';
 import {
   any,
   boolean,
@@ -18,7 +18,7 @@ import {
   type Fields,
   type RecordShape,
   type Shape,
-} from '../../service/api/shape.js';
+} from '../../service/api/shape.ts';
 
 /** An object whose calls begin with the same path. */
 export interface Handle {

@@ -1,9 +1,9 @@
 /** The generated files of the launchers. They are committed, since Go and pip install from the sources. */
-import { listHandles } from './calls.js';
-import { goCalls } from './go.js';
-import { javaCalls } from './java.js';
-import { nodeCalls, nodeWaits } from './node.js';
-import { pythonCalls } from './python.js';
+import { listHandles } from './calls.ts';
+import { goCalls } from './go.ts';
+import { javaCalls } from './java.ts';
+import { nodeCalls, nodeWaits } from './node.ts';
+import { pythonCalls } from './python.ts';
 
 export const GO_FILE = 'src/launchers/go/api.go';
 export const NODE_FILE = 'src/launchers/node/client/api.ts';

@@ -1,8 +1,8 @@
 /** Writes the calls for Go. `gofmt` lays them out. */
-import type { Fields, RecordShape, Shape } from '../../service/api/shape.js';
-import { capital, listOptions, listResults, NOTICE, pathOf, type Handle, type Method } from './calls.js';
-import { majorOf } from '../../cli/same-major.js';
-import { packageVersion } from '../../base/versions/package-version.js';
+import type { Fields, RecordShape, Shape } from '../../service/api/shape.ts';
+import { capital, listOptions, listResults, NOTICE, pathOf, type Handle, type Method } from './calls.ts';
+import { majorOf } from '../../cli/same-major.ts';
+import { packageVersion } from '../../base/versions/package-version.ts';
 
 const PLAIN = {
   string: 'string',

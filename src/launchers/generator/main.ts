@@ -3,7 +3,7 @@
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { generatedFiles, GO_FILE, NODE_FILE } from './files.js';
+import { generatedFiles, GO_FILE, NODE_FILE } from './files.ts';
 
 const withoutBlanks = (text: string): string => text.replaceAll(/\s/g, '');
 

@@ -1,6 +1,6 @@
 /** Writes the calls for Python. */
-import type { Fields, RecordShape, Shape } from '../../service/api/shape.js';
-import { capital, listOptions, listResults, NOTICE, pathOf, type Handle, type Method } from './calls.js';
+import type { Fields, RecordShape, Shape } from '../../service/api/shape.ts';
+import { capital, listOptions, listResults, NOTICE, pathOf, type Handle, type Method } from './calls.ts';
 
 const PLAIN = {
   string: 'str',

@@ -1,18 +1,18 @@
 /** Manages a cluster's lifecycle across the tests of a file, whichever runner calls the hooks. */
-import { ClusterError } from '../../base/errors/errors.js';
-import { warnWithFrames } from '../../base/errors/user-frames.js';
-import { blameCallerOf } from './client/caller-stack.js';
-import { Isolation, type Hooks } from './isolation/isolation.js';
-import { KafkaCluster } from './clusters/kafka-cluster.js';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { warnWithFrames } from '../../base/errors/user-frames.ts';
+import { blameCallerOf } from './client/caller-stack.ts';
+import { Isolation, type Hooks } from './isolation/isolation.ts';
+import { KafkaCluster } from './clusters/kafka-cluster.ts';
 import {
   MachineCluster,
   type FixtureName,
   type MachineTestClusterOptions,
   type TestStoreOptions,
-} from './clusters/machine-cluster.js';
-import type { ClusterOwner, ManagedCluster } from './clusters/managed-cluster.js';
-import type { StartingCluster, TestClusterOptions } from './client/test-cluster.js';
-import { WaitLimit } from './client/wait-limit.js';
+} from './clusters/machine-cluster.ts';
+import type { ClusterOwner, ManagedCluster } from './clusters/managed-cluster.ts';
+import type { StartingCluster, TestClusterOptions } from './client/test-cluster.ts';
+import { WaitLimit } from './client/wait-limit.ts';
 
 export type FixtureOptions = TestClusterOptions | MachineTestClusterOptions | TestStoreOptions;
 

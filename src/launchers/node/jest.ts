@@ -1,7 +1,7 @@
 /** `conclave/jest`. Jest runs hooks in the order of their declaration, so this puts ours around those of the file. */
 import { relative } from 'node:path';
-import { Fixture, HOOK_TIMEOUT_MS } from './fixture.js';
-import { encloseConcurrentTests } from './runners/jest-concurrent.js';
+import { Fixture, HOOK_TIMEOUT_MS } from './fixture.ts';
+import { encloseConcurrentTests } from './runners/jest-concurrent.ts';
 import {
   blocksIn,
   check,
@@ -12,21 +12,21 @@ import {
   type CircusState,
   type Hook,
   type Work,
-} from './runners/jest-state.js';
-import type { MachineCluster } from '../../index.js';
+} from './runners/jest-state.ts';
+import type { MachineCluster } from '../../index.ts';
 import type {
   FixtureName,
   MachineTestCluster,
   MachineTestClusterOptions,
   StartingMachineCluster,
   TestStoreOptions,
-} from './clusters/machine-cluster.js';
-import type { StartingCluster, TestCluster, TestClusterOptions } from './client/test-cluster.js';
+} from './clusters/machine-cluster.ts';
+import type { StartingCluster, TestCluster, TestClusterOptions } from './client/test-cluster.ts';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
 // A user's declarations must be able to name the results.
 export type { StartingCluster, StartingMachineCluster };
-export type * from './public-types.js';
+export type * from './public-types.ts';
 
 type Globals = Record<
   'beforeAll' | 'beforeEach' | 'afterEach' | 'afterAll',

@@ -2,16 +2,16 @@
 import { AsyncResource } from 'node:async_hooks';
 import { relative } from 'node:path';
 import { after, afterEach, before, beforeEach, type TestContext } from 'node:test';
-import { setImmediate } from '../../base/time/real-time.js';
-import { Fixture } from './fixture.js';
-import type { MachineCluster } from '../../index.js';
+import { setImmediate } from '../../base/time/real-time.ts';
+import { Fixture } from './fixture.ts';
+import type { MachineCluster } from '../../index.ts';
 import type {
   FixtureName,
   MachineTestCluster,
   MachineTestClusterOptions,
   StartingMachineCluster,
   TestStoreOptions,
-} from './clusters/machine-cluster.js';
+} from './clusters/machine-cluster.ts';
 import {
   check,
   delayLaterSetUps,
@@ -21,14 +21,14 @@ import {
   isInside,
   watchHooks,
   type Group,
-} from './runners/node-test-state.js';
-import { warnOfOtherRunner } from './runners/other-runner.js';
-import type { StartingCluster, TestCluster, TestClusterOptions } from './client/test-cluster.js';
+} from './runners/node-test-state.ts';
+import { warnOfOtherRunner } from './runners/other-runner.ts';
+import type { StartingCluster, TestCluster, TestClusterOptions } from './client/test-cluster.ts';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
 // A user's declarations must be able to name the results.
 export type { StartingCluster, StartingMachineCluster };
-export type * from './public-types.js';
+export type * from './public-types.ts';
 
 type Test = TestContext & { readonly passed: boolean };
 

@@ -70,6 +70,6 @@ export type {
   WaitForIdleOptions as TestWaitForIdleOptions,
   WaitOptions as TestWaitOptions,
   Written as TestWritten,
-} from './client/api.js';
-export type { Client as TestClient } from './client/client.js';
-export type { Topic as TestTopic } from './client/topic.js';
+} from './client/api.ts';
+export type { Client as TestClient } from './client/client.ts';
+export type { Topic as TestTopic } from './client/topic.ts';

@@ -1,11 +1,11 @@
 /** `conclave/testcontainers`: takes the place of the `KafkaContainer` of `@testcontainers/kafka`, without Docker. */
 import { randomUUID } from 'node:crypto';
-import { invalid } from '../../base/errors/errors.js';
-import { blameCallerOf, hideOwnFrames } from './client/caller-stack.js';
-import { Client } from './client/client.js';
-import { optionsOfContainer } from './client/container-options.js';
-import { launchHere } from './client/launch.js';
-import { TestCluster } from './client/test-cluster.js';
+import { invalid } from '../../base/errors/errors.ts';
+import { blameCallerOf, hideOwnFrames } from './client/caller-stack.ts';
+import { Client } from './client/client.ts';
+import { optionsOfContainer } from './client/container-options.ts';
+import { launchHere } from './client/launch.ts';
+import { TestCluster } from './client/test-cluster.ts';
 
 type Port = number | string | { readonly container: number; readonly host: number };
 /** The argument of the lifecycle hooks. */

@@ -1,24 +1,24 @@
 /** `conclave/uvu`. uvu has no global hooks, so the cluster is given to its suites. */
 import { relative } from 'node:path';
-import { invalid } from '../../base/errors/errors.js';
-import { warn } from '../../base/errors/warn.js';
-import { Fixture } from './fixture.js';
-import type { MachineCluster } from '../../index.js';
+import { invalid } from '../../base/errors/errors.ts';
+import { warn } from '../../base/errors/warn.ts';
+import { Fixture } from './fixture.ts';
+import type { MachineCluster } from '../../index.ts';
 import type {
   FixtureName,
   MachineTestCluster,
   MachineTestClusterOptions,
   StartingMachineCluster,
   TestStoreOptions,
-} from './clusters/machine-cluster.js';
-import type { StartingCluster, TestCluster, TestClusterOptions } from './client/test-cluster.js';
-import { printableError } from './runners/uvu-errors.js';
-import { hasRunBegun, runGuarded } from './runners/uvu-failures.js';
+} from './clusters/machine-cluster.ts';
+import type { StartingCluster, TestCluster, TestClusterOptions } from './client/test-cluster.ts';
+import { printableError } from './runners/uvu-errors.ts';
+import { hasRunBegun, runGuarded } from './runners/uvu-failures.ts';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
 // A user's declarations must be able to name the results.
 export type { StartingCluster, StartingMachineCluster };
-export type * from './public-types.js';
+export type * from './public-types.ts';
 
 /** What uvu passes to each hook and test of a suite. */
 export interface UvuContext {

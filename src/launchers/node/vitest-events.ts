@@ -1,6 +1,6 @@
 /** Records which events Vitest's runner has reported for each suite and test, so that a missing one is noticed. */
 import type { RunnerTask } from 'vitest';
-import { installedVersionOf, RunnerCheck } from './runners/runner-check.js';
+import { installedVersionOf, RunnerCheck } from './runners/runner-check.ts';
 
 export const check = new RunnerCheck(() => `Vitest ${installedVersionOf('vitest')}`, 'Vitest 3 to 5');
 

@@ -3,8 +3,8 @@
  * say when, so this finds such fixtures where tests are declared.
  */
 import type { TestAPI } from 'vitest';
-import type { Fixture } from './fixture.js';
-import { check } from './vitest-events.js';
+import type { Fixture } from './fixture.ts';
+import { check } from './vitest-events.ts';
 
 type Use = (value: unknown) => Promise<void>;
 

@@ -3,23 +3,23 @@
  * this listens to Vitest's runner. Vitest cannot be required, so the build copies this file beside the bundles.
  */
 import * as vitest from 'vitest';
-import { Fixture, HOOK_TIMEOUT_MS } from './fixture.js';
-import type { MachineCluster } from '../../index.js';
+import { Fixture, HOOK_TIMEOUT_MS } from './fixture.ts';
+import type { MachineCluster } from '../../index.ts';
 import type {
   FixtureName,
   MachineTestCluster,
   MachineTestClusterOptions,
   StartingMachineCluster,
   TestStoreOptions,
-} from './clusters/machine-cluster.js';
-import type { StartingCluster, TestCluster, TestClusterOptions } from './client/test-cluster.js';
-import { check, checkEndedTasks, expectEnd, expectEvent, hasCustomRunner, noteEvent } from './vitest-events.js';
-import { checkScopedFixtures, watchScopedFixtures, type Collector } from './vitest-fixtures.js';
+} from './clusters/machine-cluster.ts';
+import type { StartingCluster, TestCluster, TestClusterOptions } from './client/test-cluster.ts';
+import { check, checkEndedTasks, expectEnd, expectEvent, hasCustomRunner, noteEvent } from './vitest-events.ts';
+import { checkScopedFixtures, watchScopedFixtures, type Collector } from './vitest-fixtures.ts';
 
 export type { MachineTestCluster, MachineTestClusterOptions, TestCluster, TestClusterOptions, TestStoreOptions };
 // A user's declarations must be able to name the results.
 export type { StartingCluster, StartingMachineCluster };
-export type * from './public-types.js';
+export type * from './public-types.ts';
 
 type Suite = vitest.RunnerTestSuite;
 type Test = vitest.RunnerTestCase & { onFinished?: Hook[]; result?: { pending?: boolean } };

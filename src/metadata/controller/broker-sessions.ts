@@ -4,17 +4,17 @@
  * one step at a time for each broker, and retried until the metadata shows them. Unlike in KRaft, a broker is
  * supervised only from its first heartbeat on, and an unsupervised session never expires.
  */
-import { must } from '../../base/errors/assert.js';
-import type { ControllerPart } from './controller-part.js';
-import { rejected, type OperationResult } from '../operation-result.js';
-import { brokerKey } from '../broker-key.js';
-import { isFenced } from '../broker-states.js';
-import { eachTopicRecord, findBroker, listBrokers, type Image } from '../image.js';
-import type { BrokerHeartbeat, BrokerInfo, BrokerResources, HeartbeatAnswer, Operation } from '../model.js';
-import type { RecordHeartbeats } from '../operations.js';
-import type { Moment } from '../../consensus/state-machine/hosted-controller.js';
-import { NotYet } from '../../consensus/state-machine/state-machine.js';
-import { update } from '../update.js';
+import { must } from '../../base/errors/assert.ts';
+import type { ControllerPart } from './controller-part.ts';
+import { rejected, type OperationResult } from '../operation-result.ts';
+import { brokerKey } from '../broker-key.ts';
+import { isFenced } from '../broker-states.ts';
+import { eachTopicRecord, findBroker, listBrokers, type Image } from '../image.ts';
+import type { BrokerHeartbeat, BrokerInfo, BrokerResources, HeartbeatAnswer, Operation } from '../model.ts';
+import type { RecordHeartbeats } from '../operations.ts';
+import type { Moment } from '../../consensus/state-machine/hosted-controller.ts';
+import { NotYet } from '../../consensus/state-machine/state-machine.ts';
+import { update } from '../update.ts';
 
 /** How often the resources that brokers report are written to the log, for all nodes. */
 const RECORDS_PER_SESSION = 4;

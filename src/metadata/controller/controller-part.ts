@@ -1,7 +1,7 @@
 /** The interface of the controller's parts. Types only. */
-import type { Image } from '../image.js';
-import type { Operation } from '../model.js';
-import type { Moment } from '../../consensus/state-machine/hosted-controller.js';
+import type { Image } from '../image.ts';
+import type { Operation } from '../model.ts';
+import type { Moment } from '../../consensus/state-machine/hosted-controller.ts';
 
 export interface ControllerPart {
   /** Whether the last pass goes on as soon as the image shows its effect. */

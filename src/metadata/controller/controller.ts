@@ -2,30 +2,30 @@
  * The controller on the leader node, which makes the time-driven changes to the metadata. Pure: it derives operations
  * from an image, the received heartbeats and the current time.
  */
-import { BrokerSessions } from './broker-sessions.js';
-import type { ControllerPart } from './controller-part.js';
-import { CoordinatorStates, type StartedIds } from './coordinator-states.js';
-import { PeriodicElections, balanceLeaders, electLeaderless } from './elections.js';
-import { GroupTimers } from './group-timers.js';
-import { TransactionExpiry } from './transaction-expiry.js';
-import { clusterSetting } from '../settings/cluster-settings.js';
-import { malformed, rejected, type OperationResult } from '../operation-result.js';
-import { readResources } from '../broker-operations.js';
-import { isControllerRequest } from '../controller-requests.js';
-import { readClaims } from '../groups/claims.js';
-import { answerUnwritten, answerUnwrittenStreams } from '../groups/heartbeat.js';
-import { readConsumerHeartbeat, type ParsedHeartbeat } from '../groups/consumer/consumer-input.js';
-import { readGeneration, readGroupId, readMemberId } from '../groups/group-input.js';
-import type { GroupHeartbeat } from '../groups/queries.js';
-import { readStreamsHeartbeat, type StreamsBeat } from '../groups/streams/streams-input.js';
-import { InputReader } from '../input-reader.js';
-import { MAX_BROKER_ID } from '../limits.js';
-import type { MetadataMachine } from '../metadata-state-machine.js';
-import type { BrokerHeartbeat, Operation } from '../model.js';
-import { operationToText } from '../operation-codec.js';
-import type { ControllerRequestFields, ControllerRequestType } from '../queries/queries.js';
-import type { HostedController, Moment } from '../../consensus/state-machine/hosted-controller.js';
-import type { NotYet } from '../../consensus/state-machine/state-machine.js';
+import { BrokerSessions } from './broker-sessions.ts';
+import type { ControllerPart } from './controller-part.ts';
+import { CoordinatorStates, type StartedIds } from './coordinator-states.ts';
+import { PeriodicElections, balanceLeaders, electLeaderless } from './elections.ts';
+import { GroupTimers } from './group-timers.ts';
+import { TransactionExpiry } from './transaction-expiry.ts';
+import { clusterSetting } from '../settings/cluster-settings.ts';
+import { malformed, rejected, type OperationResult } from '../operation-result.ts';
+import { readResources } from '../broker-operations.ts';
+import { isControllerRequest } from '../controller-requests.ts';
+import { readClaims } from '../groups/claims.ts';
+import { answerUnwritten, answerUnwrittenStreams } from '../groups/heartbeat.ts';
+import { readConsumerHeartbeat, type ParsedHeartbeat } from '../groups/consumer/consumer-input.ts';
+import { readGeneration, readGroupId, readMemberId } from '../groups/group-input.ts';
+import type { GroupHeartbeat } from '../groups/queries.ts';
+import { readStreamsHeartbeat, type StreamsBeat } from '../groups/streams/streams-input.ts';
+import { InputReader } from '../input-reader.ts';
+import { MAX_BROKER_ID } from '../limits.ts';
+import type { MetadataMachine } from '../metadata-state-machine.ts';
+import type { BrokerHeartbeat, Operation } from '../model.ts';
+import { operationToText } from '../operation-codec.ts';
+import type { ControllerRequestFields, ControllerRequestType } from '../queries/queries.ts';
+import type { HostedController, Moment } from '../../consensus/state-machine/hosted-controller.ts';
+import type { NotYet } from '../../consensus/state-machine/state-machine.ts';
 
 export interface ControllerOptions {
   readonly brokerSessionTimeoutMs: number;

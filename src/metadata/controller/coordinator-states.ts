@@ -1,8 +1,8 @@
 /** What the controller knows of the brokers that coordinate Kafka's clients. */
-import { chooseCoordinator, chosenCoordinatorId, isServing } from '../coordinator-choice.js';
-import { listBrokers, type Image } from '../image.js';
-import type { BrokerInfo } from '../model.js';
-import type { BrokerSessions } from './broker-sessions.js';
+import { chooseCoordinator, chosenCoordinatorId, isServing } from '../coordinator-choice.ts';
+import { listBrokers, type Image } from '../image.ts';
+import type { BrokerInfo } from '../model.ts';
+import type { BrokerSessions } from './broker-sessions.ts';
 
 /** The ids of the first brokers that the cluster has started. They may be added later, and an unused element is 0. */
 export type StartedIds = readonly number[] | Uint32Array;

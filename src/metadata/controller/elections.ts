@@ -2,13 +2,13 @@
  * Automatic leader elections. As in KRaft, two passes scan all partitions at fixed intervals. If a pass hits its limit,
  * the next follows at once.
  */
-import type { ControllerPart } from './controller-part.js';
-import { findPartition, findTopic, type Image } from '../image.js';
-import type { Operation, PartitionInfo } from '../model.js';
-import type { ElectionKind, OperationData } from '../operations.js';
-import { findElections } from '../partitions/elections.js';
-import type { Moment } from '../../consensus/state-machine/hosted-controller.js';
-import { clusterSetting } from '../settings/cluster-settings.js';
+import type { ControllerPart } from './controller-part.ts';
+import { findPartition, findTopic, type Image } from '../image.ts';
+import type { Operation, PartitionInfo } from '../model.ts';
+import type { ElectionKind, OperationData } from '../operations.ts';
+import { findElections } from '../partitions/elections.ts';
+import type { Moment } from '../../consensus/state-machine/hosted-controller.ts';
+import { clusterSetting } from '../settings/cluster-settings.ts';
 
 const MIN_INTERVAL_MS = 100;
 /** A pass without effect after this time may have been dropped on its way into the log, and is repeated. */

@@ -7,23 +7,23 @@
  * Kafka keeps these timers in the group's coordinator. So for a group of Kafka clients, nothing expires while that
  * broker does not run, and the timers restart with each new coordinator.
  */
-import { must } from '../../base/errors/assert.js';
-import type { ErrorValue } from '../../base/errors/errors.js';
-import { findGroup } from '../groups/group-image.js';
-import { refuseInstance } from '../groups/claims.js';
-import { shouldJoinAgain } from '../groups/consumer/classic-members.js';
-import { isConsumer } from '../groups/consumer/consumer-groups.js';
-import { illegalGeneration, memberOf, rebalanceInProgress, unknownMember } from '../groups/group-input.js';
-import { usesClassicProtocol, type GroupMember } from '../groups/group-member.js';
-import { hasEpochs, type Group, type GroupRecord } from '../groups/group-record.js';
-import { emptyGroup } from '../groups/group-changes.js';
-import type { GroupOperationData } from '../groups/operations.js';
-import { isEmptySet } from '../groups/partition-sets.js';
-import type { GroupHeartbeat } from '../groups/queries.js';
-import { expiry } from '../groups/retention.js';
-import type { Image } from '../image.js';
-import { checkIntervalMs, clusterSetting, offsetsRetentionMs } from '../settings/cluster-settings.js';
-import type { CoordinatorStates } from './coordinator-states.js';
+import { must } from '../../base/errors/assert.ts';
+import type { ErrorValue } from '../../base/errors/errors.ts';
+import { findGroup } from '../groups/group-image.ts';
+import { refuseInstance } from '../groups/claims.ts';
+import { shouldJoinAgain } from '../groups/consumer/classic-members.ts';
+import { isConsumer } from '../groups/consumer/consumer-groups.ts';
+import { illegalGeneration, memberOf, rebalanceInProgress, unknownMember } from '../groups/group-input.ts';
+import { usesClassicProtocol, type GroupMember } from '../groups/group-member.ts';
+import { hasEpochs, type Group, type GroupRecord } from '../groups/group-record.ts';
+import { emptyGroup } from '../groups/group-changes.ts';
+import type { GroupOperationData } from '../groups/operations.ts';
+import { isEmptySet } from '../groups/partition-sets.ts';
+import type { GroupHeartbeat } from '../groups/queries.ts';
+import { expiry } from '../groups/retention.ts';
+import type { Image } from '../image.ts';
+import { checkIntervalMs, clusterSetting, offsetsRetentionMs } from '../settings/cluster-settings.ts';
+import type { CoordinatorStates } from './coordinator-states.ts';
 
 /** The total length of member ids in one operation, which keeps it below etcd's limit of 1 MiB. */
 const ID_LENGTH_PER_OPERATION = 128_000;

@@ -1,12 +1,12 @@
 /** Looks for expired transactional ids from time to time. */
-import type { Moment } from '../../consensus/state-machine/hosted-controller.js';
-import { has } from '../../base/versions/rules.js';
-import type { Image } from '../image.js';
-import type { Operation } from '../model.js';
-import { checkIntervalMs, clusterSetting } from '../settings/cluster-settings.js';
-import { expiredIds } from '../transactions/expiry.js';
-import type { ControllerPart } from './controller-part.js';
-import type { CoordinatorStates } from './coordinator-states.js';
+import type { Moment } from '../../consensus/state-machine/hosted-controller.ts';
+import { has } from '../../base/versions/rules.ts';
+import type { Image } from '../image.ts';
+import type { Operation } from '../model.ts';
+import { checkIntervalMs, clusterSetting } from '../settings/cluster-settings.ts';
+import { expiredIds } from '../transactions/expiry.ts';
+import type { ControllerPart } from './controller-part.ts';
+import type { CoordinatorStates } from './coordinator-states.ts';
 
 export class TransactionExpiry implements ControllerPart {
   readonly #coordinators: CoordinatorStates | null;

@@ -1,6 +1,6 @@
 /** Finds the fields of Kubernetes resources that an import would ignore, although they are probably a mistake. */
-import { editDistance, nearestName } from '../../base/input/known-names.js';
-import { TOPIC_SETTINGS } from '../settings/topic-settings.js';
+import { editDistance, nearestName } from '../../base/input/known-names.ts';
+import { TOPIC_SETTINGS } from '../settings/topic-settings.ts';
 
 export interface IgnoredField {
   readonly message: string;

@@ -1,7 +1,7 @@
 /** Reads JSON from other tools field by field. Malformed input causes one `InvalidArgument` that names the field. */
-import { invalid, messageOf } from '../../base/errors/errors.js';
-import { withoutMark } from '../../base/input/text-input.js';
-import { InputReader } from '../input-reader.js';
+import { invalid, messageOf } from '../../base/errors/errors.ts';
+import { withoutMark } from '../../base/input/text-input.ts';
+import { InputReader } from '../input-reader.ts';
 
 /** `read`: receives the fields of the object. Throws `InvalidArgument`, with `details.line` for a syntax error. */
 export function readJson<T>(text: string, read: (input: InputReader) => T): T {

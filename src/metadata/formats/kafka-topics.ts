@@ -2,13 +2,13 @@
  * Topics as Strimzi `KafkaTopic` resources in YAML (`kafka.strimzi.io/v1` and `v1beta2`, which are the same
  * for everything that is used here).
  */
-import { warn } from '../../base/errors/warn.js';
-import { refuseUnknown } from '../../base/input/known-names.js';
-import { compareCodeUnits } from '../code-units.js';
-import { changedSettingsOf } from '../settings/kafka-settings.js';
-import type { TopicInfo } from '../model.js';
-import { digestOf } from '../../consensus/state-machine/digest.js';
-import type { RequestedTopic } from './parse-kafka-topics.js';
+import { warn } from '../../base/errors/warn.ts';
+import { refuseUnknown } from '../../base/input/known-names.ts';
+import { compareCodeUnits } from '../code-units.ts';
+import { changedSettingsOf } from '../settings/kafka-settings.ts';
+import type { TopicInfo } from '../model.ts';
+import { digestOf } from '../../consensus/state-machine/digest.ts';
+import type { RequestedTopic } from './parse-kafka-topics.ts';
 
 export interface KafkaTopicOptions {
   /** Default: 'v1', which Strimzi supports since 0.49. Earlier releases need 'v1beta2', which 1.0 removed. */
@@ -25,7 +25,7 @@ export interface KafkaTopicOptions {
  * process warning.
  */
 export async function readKafkaTopics(text: string): Promise<RequestedTopic[]> {
-  const { parseKafkaTopics } = await import('./parse-kafka-topics.js');
+  const { parseKafkaTopics } = await import('./parse-kafka-topics.ts');
   return parseKafkaTopics(text, { onWarning: (message, line) => warn(`Line ${line} of the topic file: ${message}`) });
 }
 

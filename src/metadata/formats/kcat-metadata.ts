@@ -2,12 +2,12 @@
  * The metadata of a cluster as printed by `kcat -L -J`: one JSON object with brokers, topics and partitions, with the
  * names and order of kcat 1.7. It contains no racks, no settings and no brokers that are down.
  */
-import { compareCodeUnits } from '../code-units.js';
-import type { InputReader } from '../input-reader.js';
-import { MAX_BROKER_ID, MAX_PARTITIONS_PER_TOPIC, MAX_REPLICATION_FACTOR } from '../limits.js';
-import type { BrokerInfo, ClusterMetadata, PartitionInfo, TopicInfo } from '../model.js';
-import { partitionId } from '../model.js';
-import { readJson, reportRepeated } from './json-input.js';
+import { compareCodeUnits } from '../code-units.ts';
+import type { InputReader } from '../input-reader.ts';
+import { MAX_BROKER_ID, MAX_PARTITIONS_PER_TOPIC, MAX_REPLICATION_FACTOR } from '../limits.ts';
+import type { BrokerInfo, ClusterMetadata, PartitionInfo, TopicInfo } from '../model.ts';
+import { partitionId } from '../model.ts';
+import { readJson, reportRepeated } from './json-input.ts';
 
 /** The fields that describe the cluster. Broker ids are Kafka's, so 0 is an ordinary one. */
 export interface KcatMetadata {

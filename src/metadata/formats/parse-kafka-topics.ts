@@ -5,11 +5,11 @@
  */
 import { isCollection, isMap, isNode, isPair, isScalar, isSeq, LineCounter, parseAllDocuments } from 'yaml';
 import type { Document, Node, YAMLMap } from 'yaml';
-import { invalid, messageOf, type ClusterError } from '../../base/errors/errors.js';
-import { editDistance, unknownName } from '../../base/input/known-names.js';
-import { counted } from '../../base/text/words.js';
-import { topicConfigOf } from '../settings/kafka-settings.js';
-import type { TopicConfig } from '../model.js';
+import { invalid, messageOf, type ClusterError } from '../../base/errors/errors.ts';
+import { editDistance, unknownName } from '../../base/input/known-names.ts';
+import { counted } from '../../base/text/words.ts';
+import { topicConfigOf } from '../settings/kafka-settings.ts';
+import type { TopicConfig } from '../model.ts';
 import {
   findIgnoredInList,
   findIgnoredInTopic,
@@ -17,8 +17,8 @@ import {
   SPEC_FIELDS,
   type IgnoredField,
   type Locate,
-} from './ignored-fields.js';
-import { expandAliases } from './yaml-aliases.js';
+} from './ignored-fields.ts';
+import { expandAliases } from './yaml-aliases.ts';
 
 /** One topic as described in the text. */
 export interface RequestedTopic {

@@ -2,11 +2,11 @@
  * The JSON format of `kafka-reassign-partitions`, which lists the brokers for each partition. `--execute`, `--verify`
  * and `--cancel` read it, and `--generate` prints the current assignment in it.
  */
-import { compareCodeUnits } from '../code-units.js';
-import { MAX_BROKER_ID, MAX_PARTITIONS_PER_TOPIC, MAX_REPLICATION_FACTOR } from '../limits.js';
-import type { PartitionInfo } from '../model.js';
-import { partitionId } from '../model.js';
-import { readJson, reportRepeated } from './json-input.js';
+import { compareCodeUnits } from '../code-units.ts';
+import { MAX_BROKER_ID, MAX_PARTITIONS_PER_TOPIC, MAX_REPLICATION_FACTOR } from '../limits.ts';
+import type { PartitionInfo } from '../model.ts';
+import { partitionId } from '../model.ts';
+import { readJson, reportRepeated } from './json-input.ts';
 
 /** One partition. `MetadataStore.alterReassignments` accepts a list of these. */
 export interface Reassignment {

@@ -1,14 +1,14 @@
 /** Evaluates every query of `queries.ts` against one image. Some results must wait until the group has changed. */
-import { unreachable } from '../../base/errors/assert.js';
-import { NotYet } from '../../consensus/state-machine/state-machine.js';
-import type { OperationResult } from '../operation-result.js';
-import { compareCodeUnits } from '../code-units.js';
-import type { Image } from '../image.js';
-import type { InputReader } from '../input-reader.js';
-import { isBytes } from './bytes-as-text.js';
-import { assignmentOfClassicMember, joinedClassicMember, refuseClassicMember } from './consumer/classic-members.js';
-import { isConsumer } from './consumer/consumer-groups.js';
-import { findGroup, listGroups } from './group-image.js';
+import { unreachable } from '../../base/errors/assert.ts';
+import { NotYet } from '../../consensus/state-machine/state-machine.ts';
+import type { OperationResult } from '../operation-result.ts';
+import { compareCodeUnits } from '../code-units.ts';
+import type { Image } from '../image.ts';
+import type { InputReader } from '../input-reader.ts';
+import { isBytes } from './bytes-as-text.ts';
+import { assignmentOfClassicMember, joinedClassicMember, refuseClassicMember } from './consumer/classic-members.ts';
+import { isConsumer } from './consumer/consumer-groups.ts';
+import { findGroup, listGroups } from './group-image.ts';
 import {
   illegalGeneration,
   memberOf,
@@ -17,11 +17,11 @@ import {
   readMemberId,
   rebalanceInProgress,
   unknownMember,
-} from './group-input.js';
-import { metadataOf, usesClassicProtocol, type GroupMember } from './group-member.js';
-import { hasEpochs, type Group, type GroupRecord } from './group-record.js';
-import { memberKey } from './held-results.js';
-import { listOffsets } from './offsets.js';
+} from './group-input.ts';
+import { metadataOf, usesClassicProtocol, type GroupMember } from './group-member.ts';
+import { hasEpochs, type Group, type GroupRecord } from './group-record.ts';
+import { memberKey } from './held-results.ts';
+import { listOffsets } from './offsets.ts';
 import type {
   GroupDescription,
   GroupListing,
@@ -29,13 +29,13 @@ import type {
   GroupQueryValue,
   GroupTopic,
   JoinedGroup,
-} from './queries.js';
-import { readPartitionsOf, subscriptionOf } from './readers.js';
-import type { RebalanceHistory } from './rebalance-history.js';
-import { finishedIn } from './share/stored-deliveries.js';
-import { describeStreamsMember } from './streams/described.js';
-import { isStreamsGroup } from './streams/streams-groups.js';
-import { findReadTopic } from '../offsets-topic/state.js';
+} from './queries.ts';
+import { readPartitionsOf, subscriptionOf } from './readers.ts';
+import type { RebalanceHistory } from './rebalance-history.ts';
+import { finishedIn } from './share/stored-deliveries.ts';
+import { describeStreamsMember } from './streams/described.ts';
+import { isStreamsGroup } from './streams/streams-groups.ts';
+import { findReadTopic } from '../offsets-topic/state.ts';
 
 const TYPES: Readonly<Record<GroupQueryType, true>> = {
   list_groups: true,

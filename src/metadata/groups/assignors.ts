@@ -3,8 +3,8 @@
  * The state machine uses them, and so can the leader of a group in user code. Equal input gives the same assignment
  * everywhere, whatever the order of subscribers and topics.
  */
-import { must } from '../../base/errors/assert.js';
-import { compareCodeUnits } from '../code-units.js';
+import { must } from '../../base/errors/assert.ts';
+import { compareCodeUnits } from '../code-units.ts';
 
 /** By topic: partition numbers in ascending order. */
 export type Assignment = Readonly<Record<string, readonly number[]>>;

@@ -3,14 +3,14 @@
  * broker without `strict` reports the `rule` in the error's details as a finding, and repeats the call without the
  * claims.
  */
-import { has } from '../../base/versions/rules.js';
-import { rejected } from '../operation-result.js';
-import type { Refusal } from '../partitions/assignment.js';
-import type { InputReader } from '../input-reader.js';
-import { readInstanceId, readName } from './group-input.js';
-import { usesClassicProtocol, type GroupMember } from './group-member.js';
-import { hasEpochs, type Group } from './group-record.js';
-import type { Claims } from './operations.js';
+import { has } from '../../base/versions/rules.ts';
+import { rejected } from '../operation-result.ts';
+import type { Refusal } from '../partitions/assignment.ts';
+import type { InputReader } from '../input-reader.ts';
+import { readInstanceId, readName } from './group-input.ts';
+import { usesClassicProtocol, type GroupMember } from './group-member.ts';
+import { hasEpochs, type Group } from './group-record.ts';
+import type { Claims } from './operations.ts';
 
 export function readClaims(given: InputReader): Claims {
   if (!has(given.rules, 'memberClaims') || !given.has('claims')) return {};

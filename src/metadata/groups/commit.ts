@@ -2,21 +2,21 @@
  * `commit_offsets` and `delete_offsets` by the rules of Kafka's OffsetCommit and OffsetDelete. A member commits at its
  * generation. Anyone else can commit only while the group has no members.
  */
-import { has, NEWEST_RULES } from '../../base/versions/rules.js';
-import { malformed, rejected, type OperationResult } from '../operation-result.js';
-import type { Refusal } from '../partitions/assignment.js';
-import { findPartition, type ImageDraft, type ReadableImage } from '../image.js';
-import { maxOffsetMetadataLength } from '../settings/cluster-settings.js';
-import type { InputReader } from '../input-reader.js';
-import { MAX_LEADER_EPOCH, LONGEST_OFFSET_METADATA, MAX_OFFSETS_PER_COMMIT } from '../limits.js';
-import { partitionId } from '../model.js';
-import type { OperationContext } from '../operation-handler.js';
-import { readTopicPartition, type TopicPartition } from '../partitions/partition-operations.js';
-import { topicIdOf } from '../topic-id.js';
-import { topicNotFound } from '../topic-operations.js';
-import { dropPending } from '../transactions/pending-commits.js';
-import { readClaims, refuseGeneration, refuseInstance, refuseVersion } from './claims.js';
-import { findGroup, putGroup, putOffsets } from './group-image.js';
+import { has, NEWEST_RULES } from '../../base/versions/rules.ts';
+import { malformed, rejected, type OperationResult } from '../operation-result.ts';
+import type { Refusal } from '../partitions/assignment.ts';
+import { findPartition, type ImageDraft, type ReadableImage } from '../image.ts';
+import { maxOffsetMetadataLength } from '../settings/cluster-settings.ts';
+import type { InputReader } from '../input-reader.ts';
+import { MAX_LEADER_EPOCH, LONGEST_OFFSET_METADATA, MAX_OFFSETS_PER_COMMIT } from '../limits.ts';
+import { partitionId } from '../model.ts';
+import type { OperationContext } from '../operation-handler.ts';
+import { readTopicPartition, type TopicPartition } from '../partitions/partition-operations.ts';
+import { topicIdOf } from '../topic-id.ts';
+import { topicNotFound } from '../topic-operations.ts';
+import { dropPending } from '../transactions/pending-commits.ts';
+import { readClaims, refuseGeneration, refuseInstance, refuseVersion } from './claims.ts';
+import { findGroup, putGroup, putOffsets } from './group-image.ts';
 import {
   groupNotFound,
   illegalGeneration,
@@ -27,18 +27,18 @@ import {
   rebalanceInProgress,
   staleMemberEpoch,
   unknownMember,
-} from './group-input.js';
-import { usesClassicProtocol, type GroupMember } from './group-member.js';
-import { readerKeyOf } from './streams/tasks.js';
-import { hasEpochs, type GroupRecord, type Group } from './group-record.js';
-import { emptyGroup } from './group-changes.js';
-import { refuseType } from './group-types.js';
-import type { CommittedOffset } from './offsets.js';
-import type { Claims, RefusedOffset } from './operations.js';
-import { lookUpIn } from './partition-sets.js';
-import { heldSince } from './consumer/reconciliation.js';
-import { subscribedTopics } from './classic/server-assignment.js';
-import { findReadTopic } from '../offsets-topic/state.js';
+} from './group-input.ts';
+import { usesClassicProtocol, type GroupMember } from './group-member.ts';
+import { readerKeyOf } from './streams/tasks.ts';
+import { hasEpochs, type GroupRecord, type Group } from './group-record.ts';
+import { emptyGroup } from './group-changes.ts';
+import { refuseType } from './group-types.ts';
+import type { CommittedOffset } from './offsets.ts';
+import type { Claims, RefusedOffset } from './operations.ts';
+import { lookUpIn } from './partition-sets.ts';
+import { heldSince } from './consumer/reconciliation.ts';
+import { subscribedTopics } from './classic/server-assignment.ts';
+import { findReadTopic } from '../offsets-topic/state.ts';
 
 interface Committer {
   readonly memberId: string;

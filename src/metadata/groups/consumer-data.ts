@@ -3,9 +3,9 @@
  * bytes, in Kafka's ConsumerProtocolSubscription and ConsumerProtocolAssignment. Members that use this program's own
  * API have `{"topics":["orders"]}` and `{"partitions":{"orders":[0,1]}}`.
  */
-import { canonicalJson } from '../../consensus/state-machine/canonical-json.js';
-import type { Assignment } from './assignors.js';
-import { bytesToText, textToBytes } from './bytes-as-text.js';
+import { canonicalJson } from '../../consensus/state-machine/canonical-json.ts';
+import type { Assignment } from './assignors.ts';
+import { bytesToText, textToBytes } from './bytes-as-text.ts';
 
 export interface Subscription {
   readonly topics: readonly string[];

@@ -3,18 +3,18 @@
  * `group.consumer.migration.policy=bidirectional`. In between, members of both protocols share one group of the
  * consumer protocol. A member that still uses the classic one is known by its `protocols`.
  */
-import { has } from '../../base/versions/rules.js';
-import type { ReadableImage } from '../image.js';
-import { mayMigrate } from '../settings/cluster-settings.js';
-import { readAssignment } from './consumer-data.js';
-import type { GroupMember } from './group-member.js';
-import type { Group } from './group-record.js';
-import { MemberList } from './member-list.js';
-import { NO_PARTITIONS } from './partition-sets.js';
-import { selectProtocol } from './classic/rebalance.js';
-import { subscribedTopicsOf } from './consumer/subscriptions.js';
-import { update } from '../update.js';
-import { CONSUMER_TYPE, subscriptionOf, consumerOf, withIds, assignmentFor } from './migration.js';
+import { has } from '../../base/versions/rules.ts';
+import type { ReadableImage } from '../image.ts';
+import { mayMigrate } from '../settings/cluster-settings.ts';
+import { readAssignment } from './consumer-data.ts';
+import type { GroupMember } from './group-member.ts';
+import type { Group } from './group-record.ts';
+import { MemberList } from './member-list.ts';
+import { NO_PARTITIONS } from './partition-sets.ts';
+import { selectProtocol } from './classic/rebalance.ts';
+import { subscribedTopicsOf } from './consumer/subscriptions.ts';
+import { update } from '../update.ts';
+import { CONSUMER_TYPE, subscriptionOf, consumerOf, withIds, assignmentFor } from './migration.ts';
 
 /**
  * Converts a classic group. Every member keeps its partitions and generation. Returns null if the members are not

@@ -1,7 +1,7 @@
 /** The creation of a group, and the changes that are not specific to one group type. */
-import { MemberList } from './member-list.js';
-import { update, type Draft } from '../update.js';
-import type { GroupState, Group } from './group-record.js';
+import { MemberList } from './member-list.ts';
+import { update, type Draft } from '../update.ts';
+import type { GroupState, Group } from './group-record.ts';
 
 export function emptyGroup(groupId: string, timestamp: number): Group {
   return {

@@ -1,13 +1,13 @@
 /** The handler of each group operation. */
-import type { OperationHandler } from '../operation-handler.js';
-import { commitOffsets, deleteOffsets } from './commit.js';
-import { consumerGroupHeartbeat, streamsGroupHeartbeat } from './heartbeat.js';
-import { fenceConsumers } from './consumer/fence-consumers.js';
-import { joinGroup, reserveMember } from './classic/join.js';
-import { completeRebalance, expireGroupMembers, leaveGroup, removeNamedMembers } from './leave.js';
-import type { GroupOperationData } from './operations.js';
-import { deleteGroup, expireOffsets } from './retention.js';
-import { syncGroup } from './classic/sync.js';
+import type { OperationHandler } from '../operation-handler.ts';
+import { commitOffsets, deleteOffsets } from './commit.ts';
+import { consumerGroupHeartbeat, streamsGroupHeartbeat } from './heartbeat.ts';
+import { fenceConsumers } from './consumer/fence-consumers.ts';
+import { joinGroup, reserveMember } from './classic/join.ts';
+import { completeRebalance, expireGroupMembers, leaveGroup, removeNamedMembers } from './leave.ts';
+import type { GroupOperationData } from './operations.ts';
+import { deleteGroup, expireOffsets } from './retention.ts';
+import { syncGroup } from './classic/sync.ts';
 
 export const GROUP_HANDLERS: Readonly<Record<keyof GroupOperationData, OperationHandler>> = {
   join_group: joinGroup,

@@ -1,14 +1,14 @@
 /** Reads the ids in operations and queries on groups, and refuses unknown ones. */
-import { has } from '../../base/versions/rules.js';
-import { counted } from '../../base/text/words.js';
-import { rejected } from '../operation-result.js';
-import type { Refusal } from '../partitions/assignment.js';
-import type { InputReader } from '../input-reader.js';
-import { MAX_GENERATION, MAX_GROUP_NAME_LENGTH, MIN_SESSION_TIMEOUT_MS } from '../limits.js';
-import { usesClassicProtocol, type GroupMember } from './group-member.js';
-import { hasEpochs, type Group } from './group-record.js';
-import type { ReadableImage } from '../image.js';
-import { maxMembers } from '../settings/cluster-settings.js';
+import { has } from '../../base/versions/rules.ts';
+import { counted } from '../../base/text/words.ts';
+import { rejected } from '../operation-result.ts';
+import type { Refusal } from '../partitions/assignment.ts';
+import type { InputReader } from '../input-reader.ts';
+import { MAX_GENERATION, MAX_GROUP_NAME_LENGTH, MIN_SESSION_TIMEOUT_MS } from '../limits.ts';
+import { usesClassicProtocol, type GroupMember } from './group-member.ts';
+import { hasEpochs, type Group } from './group-record.ts';
+import type { ReadableImage } from '../image.ts';
+import { maxMembers } from '../settings/cluster-settings.ts';
 
 /** The limits before rules version 11. Since then, only the operation size limits a member's protocols and topics. */
 const EARLIER_GROUP_LIMITS = { name: 255, protocols: 16, metadata: 65_536, topics: 10_000, topic: 249 } as const;

@@ -2,16 +2,16 @@
  * The conditions that every group must meet, and that must hold between two of its states. Used by the invariant
  * checks, and to validate snapshots.
  */
-import type { ReadableImage } from '../image.js';
-import { findPartition, findTopic } from '../image.js';
-import { partitionId } from '../model.js';
-import type { GroupMember } from './group-member.js';
-import type { Condition, Group, GroupRecord } from './group-record.js';
-import { listOffsets } from './offsets.js';
-import { hasGeneration } from './classic/conditions.js';
-import { EXCLUSIVE_PARTITIONS } from './consumer/conditions.js';
-import { GROUP_TYPES } from './group-types.js';
-import { OFFSETS_TOPIC } from '../offsets-topic/state.js';
+import type { ReadableImage } from '../image.ts';
+import { findPartition, findTopic } from '../image.ts';
+import { partitionId } from '../model.ts';
+import type { GroupMember } from './group-member.ts';
+import type { Condition, Group, GroupRecord } from './group-record.ts';
+import { listOffsets } from './offsets.ts';
+import { hasGeneration } from './classic/conditions.ts';
+import { EXCLUSIVE_PARTITIONS } from './consumer/conditions.ts';
+import { GROUP_TYPES } from './group-types.ts';
+import { OFFSETS_TOPIC } from '../offsets-topic/state.ts';
 
 /** Returns the first broken rule as a sentence. */
 export function findRecordProblem(

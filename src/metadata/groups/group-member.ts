@@ -1,6 +1,6 @@
 /** A member of a consumer group as plain, frozen data. */
-import type { Assignment } from './assignors.js';
-import type { StreamsMember } from './streams/model.js';
+import type { Assignment } from './assignors.ts';
+import type { StreamsMember } from './streams/model.ts';
 
 /** An assignment protocol: its name, and this member's metadata for it. */
 export interface GroupProtocol {

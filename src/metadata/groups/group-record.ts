@@ -3,10 +3,10 @@
  * remaining one replaces it. Offsets are stored beside the group, so that a commit does not change it. `rebalance.ts`
  * changes the state. Kafka's state Dead is a group without a record.
  */
-import type { GroupMember } from './group-member.js';
-import type { MemberList } from './member-list.js';
-import type { CommittedOffset, OffsetTable } from './offsets.js';
-import type { StreamsState } from './streams/model.js';
+import type { GroupMember } from './group-member.ts';
+import type { MemberList } from './member-list.ts';
+import type { CommittedOffset, OffsetTable } from './offsets.ts';
+import type { StreamsState } from './streams/model.ts';
 
 /**
  * Empty: no members, but possibly offsets. PreparingRebalance: waiting until every member has joined the next

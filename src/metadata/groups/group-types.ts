@@ -1,14 +1,14 @@
 /** The type-specific behaviour that the operations shared by all groups need. */
-import { rejected } from '../operation-result.js';
-import type { ReadableImage } from '../image.js';
-import type { Refusal } from '../partitions/assignment.js';
-import { CLASSIC_CONDITIONS } from './classic/conditions.js';
-import { withoutMembers } from './classic/rebalance.js';
-import { CONSUMER_CONDITIONS } from './consumer/conditions.js';
-import { withoutConsumers } from './consumer/transitions.js';
-import type { Condition, Group, GroupType } from './group-record.js';
-import { SHARE_CONDITIONS, withoutShareMembers } from './share/share-groups.js';
-import { STREAMS_CONDITIONS, withoutStreamsMembers } from './streams/streams-groups.js';
+import { rejected } from '../operation-result.ts';
+import type { ReadableImage } from '../image.ts';
+import type { Refusal } from '../partitions/assignment.ts';
+import { CLASSIC_CONDITIONS } from './classic/conditions.ts';
+import { withoutMembers } from './classic/rebalance.ts';
+import { CONSUMER_CONDITIONS } from './consumer/conditions.ts';
+import { withoutConsumers } from './consumer/transitions.ts';
+import type { Condition, Group, GroupType } from './group-record.ts';
+import { SHARE_CONDITIONS, withoutShareMembers } from './share/share-groups.ts';
+import { STREAMS_CONDITIONS, withoutStreamsMembers } from './streams/streams-groups.ts';
 
 interface Row {
   readonly conditions: readonly Condition[];

@@ -2,19 +2,19 @@
  * `consumer_group_heartbeat` and `streams_group_heartbeat`, by which members with epochs join, change and leave. One
  * that changes nothing is handled by the controller and does not enter the log.
  */
-import { malformed, type OperationResult } from '../operation-result.js';
-import type { ImageDraft, ReadableImage } from '../image.js';
-import type { InputReader } from '../input-reader.js';
-import type { OperationContext } from '../operation-handler.js';
-import { maxSessionMs } from '../settings/cluster-settings.js';
-import { applyHeartbeat } from './consumer/consumer-heartbeat.js';
-import { readConsumerHeartbeat, type ParsedHeartbeat } from './consumer/consumer-input.js';
-import { findGroup, putGroup } from './group-image.js';
-import type { Group } from './group-record.js';
-import type { ConsumerHeartbeatAnswer } from './operations.js';
-import { applyShareHeartbeat } from './share/share-heartbeat.js';
-import { applyStreamsHeartbeat } from './streams/streams-heartbeat.js';
-import { readStreamsHeartbeat } from './streams/streams-input.js';
+import { malformed, type OperationResult } from '../operation-result.ts';
+import type { ImageDraft, ReadableImage } from '../image.ts';
+import type { InputReader } from '../input-reader.ts';
+import type { OperationContext } from '../operation-handler.ts';
+import { maxSessionMs } from '../settings/cluster-settings.ts';
+import { applyHeartbeat } from './consumer/consumer-heartbeat.ts';
+import { readConsumerHeartbeat, type ParsedHeartbeat } from './consumer/consumer-input.ts';
+import { findGroup, putGroup } from './group-image.ts';
+import type { Group } from './group-record.ts';
+import type { ConsumerHeartbeatAnswer } from './operations.ts';
+import { applyShareHeartbeat } from './share/share-heartbeat.ts';
+import { applyStreamsHeartbeat } from './streams/streams-heartbeat.ts';
+import { readStreamsHeartbeat } from './streams/streams-input.ts';
 
 const APPLY = { consumer: applyHeartbeat, share: applyShareHeartbeat };
 

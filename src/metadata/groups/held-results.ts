@@ -2,7 +2,7 @@
  * Join and sync responses are delayed until the group changes. Each waits for a change that concerns its own member. If
  * every change woke them all, joining a group of n members would cost n times as much.
  */
-import type { Group } from './group-record.js';
+import type { Group } from './group-record.ts';
 
 /** No group id contains U+0000. */
 export function memberKey(groupId: string, memberId: string): string {

@@ -2,14 +2,14 @@
  * Removes members: on request (`leave_group`, `remove_members`), after a session timeout (`expire_group_members`), or
  * after a rebalance timeout (`complete_rebalance`). The controller proposes the last two.
  */
-import { has } from '../../base/versions/rules.js';
-import type { OperationResult } from '../operation-result.js';
-import { malformed } from '../operation-result.js';
-import type { ImageDraft } from '../image.js';
-import type { InputReader } from '../input-reader.js';
-import { MAX_GROUP_MEMBERS } from '../limits.js';
-import type { OperationContext } from '../operation-handler.js';
-import { findGroup, putMembers } from './group-image.js';
+import { has } from '../../base/versions/rules.ts';
+import type { OperationResult } from '../operation-result.ts';
+import { malformed } from '../operation-result.ts';
+import type { ImageDraft } from '../image.ts';
+import type { InputReader } from '../input-reader.ts';
+import { MAX_GROUP_MEMBERS } from '../limits.ts';
+import type { OperationContext } from '../operation-handler.ts';
+import { findGroup, putMembers } from './group-image.ts';
 import {
   groupNotFound,
   illegalGeneration,
@@ -18,14 +18,14 @@ import {
   readInstanceId,
   readMemberId,
   unknownMember,
-} from './group-input.js';
-import type { GroupMember } from './group-member.js';
-import type { Group } from './group-record.js';
-import { hasEpochs, isReserved } from './group-record.js';
-import { withoutReserved } from './group-changes.js';
-import type { Removal } from './operations.js';
-import { withoutLate, withoutMembers } from './classic/rebalance.js';
-import { withoutLeavers } from './group-types.js';
+} from './group-input.ts';
+import type { GroupMember } from './group-member.ts';
+import type { Group } from './group-record.ts';
+import { hasEpochs, isReserved } from './group-record.ts';
+import { withoutReserved } from './group-changes.ts';
+import type { Removal } from './operations.ts';
+import { withoutLate, withoutMembers } from './classic/rebalance.ts';
+import { withoutLeavers } from './group-types.ts';
 
 export function leaveGroup(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationResult {
   const groupId = readGroupId(input);

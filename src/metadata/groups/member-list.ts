@@ -2,8 +2,8 @@
  * The members of a group as an immutable list in the order in which they joined. Changing one member creates another
  * list, at a cost that hardly grows with their number. This matters because a group changes as often as it has members.
  */
-import type { GroupMember } from './group-member.js';
-import { frozen, update, type Draft } from '../update.js';
+import type { GroupMember } from './group-member.ts';
+import { frozen, update, type Draft } from '../update.ts';
 
 /** The number of members that are copied together when one of them changes. */
 const MEMBERS_PER_CHUNK = 128;

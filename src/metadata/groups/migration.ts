@@ -2,15 +2,15 @@
  * Translates subscriptions and assignments between the classic protocol and the consumer protocol, for groups that
  * migrate (`convert-group.ts`).
  */
-import { has } from '../../base/versions/rules.js';
-import type { ReadableImage } from '../image.js';
-import { topicIdOf } from '../topic-id.js';
-import type { Assignment } from './assignors.js';
-import { readSubscription, writeAssignment, type Subscription } from './consumer-data.js';
-import { limitOf } from './group-input.js';
-import type { ConsumerMember, GroupMember, GroupProtocol } from './group-member.js';
-import type { SubscribedTopic } from './group-record.js';
-import { findReadTopic } from '../offsets-topic/state.js';
+import { has } from '../../base/versions/rules.ts';
+import type { ReadableImage } from '../image.ts';
+import { topicIdOf } from '../topic-id.ts';
+import type { Assignment } from './assignors.ts';
+import { readSubscription, writeAssignment, type Subscription } from './consumer-data.ts';
+import { limitOf } from './group-input.ts';
+import type { ConsumerMember, GroupMember, GroupProtocol } from './group-member.ts';
+import type { SubscribedTopic } from './group-record.ts';
+import { findReadTopic } from '../offsets-topic/state.ts';
 
 /** Only groups with this type of protocol consist of consumers. */
 export const CONSUMER_TYPE = 'consumer';

@@ -2,10 +2,10 @@
  * The groups that have offsets of each topic, so that the deletion of a topic visits only those. It is not part of the
  * image. It follows the changes of each applied operation, and is rebuilt after a restore.
  */
-import { compareCodeUnits } from '../code-units.js';
-import type { ReadableImage, RecordChange } from '../image.js';
-import { listGroups } from './group-image.js';
-import { listOffsets, type CommittedOffset } from './offsets.js';
+import { compareCodeUnits } from '../code-units.ts';
+import type { ReadableImage, RecordChange } from '../image.ts';
+import { listGroups } from './group-image.ts';
+import { listOffsets, type CommittedOffset } from './offsets.ts';
 
 const NONE: readonly CommittedOffset[] = [];
 

@@ -3,8 +3,8 @@
  * store records a change while it applies the entry, so before anyone can learn of it. Groups whose ids have the same
  * hash share a version, which only costs a broker another read.
  */
-import { hashOf } from '../buckets.js';
-import type { ImageDraft } from '../image.js';
+import { hashOf } from '../buckets.ts';
+import type { ImageDraft } from '../image.ts';
 
 const SLOTS = 4_096;
 

@@ -2,10 +2,10 @@
  * The operations on consumer groups as the log contains them: Kafka's requests of the same names, and those that the
  * controller proposes as time passes. Types only. For ids and limits see `group-input.ts` and `../limits.ts`.
  */
-import type { ErrorValue } from '../../base/errors/errors.js';
-import type { GroupMember } from './group-member.js';
-import type { StreamsMember, Tasks, Topology } from './streams/model.js';
-import type { CommittedOffset } from './offsets.js';
+import type { ErrorValue } from '../../base/errors/errors.ts';
+import type { GroupMember } from './group-member.ts';
+import type { StreamsMember, Tasks, Topology } from './streams/model.ts';
+import type { CommittedOffset } from './offsets.ts';
 
 /** What a Kafka client claims about itself besides its member id. See `claims.ts`. */
 export interface Claims {

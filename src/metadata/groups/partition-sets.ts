@@ -1,8 +1,8 @@
 /** Partitions as sets, grouped by topic, in the form in which assignors return them. */
-import { has } from '../../base/versions/rules.js';
-import { sortedByKey } from '../code-units.js';
-import type { Assignment } from './assignors.js';
-import type { TopicPartitions } from './operations.js';
+import { has } from '../../base/versions/rules.ts';
+import { sortedByKey } from '../code-units.ts';
+import type { Assignment } from './assignors.ts';
+import type { TopicPartitions } from './operations.ts';
 
 export const NO_PARTITIONS: Assignment = Object.freeze({});
 

@@ -1,10 +1,10 @@
 /** The consumer group queries and their result types. `answer-group-query.ts` evaluates them. */
-import type { Claims } from './operations.js';
-import type { ConsumerMember, GroupMember } from './group-member.js';
-import type { GroupState, GroupType, SubscribedTopic } from './group-record.js';
-import type { CommittedOffset } from './offsets.js';
-import type { RecordedRebalance } from './recorded-rebalance.js';
-import type { StreamsMember, StreamsState, Tasks } from './streams/model.js';
+import type { Claims } from './operations.ts';
+import type { ConsumerMember, GroupMember } from './group-member.ts';
+import type { GroupState, GroupType, SubscribedTopic } from './group-record.ts';
+import type { CommittedOffset } from './offsets.ts';
+import type { RecordedRebalance } from './recorded-rebalance.ts';
+import type { StreamsMember, StreamsState, Tasks } from './streams/model.ts';
 
 export interface GroupListing {
   groupId: string;

@@ -1,11 +1,11 @@
 /** Tells which members of a group read which partitions. */
-import { NEWEST_RULES } from '../../base/versions/rules.js';
-import { partitionId } from '../model.js';
-import type { Assignment } from './assignors.js';
-import { isBytes } from './bytes-as-text.js';
-import { readAssignment, topicsInBytes, topicsInJson } from './consumer-data.js';
-import type { GroupDescription, GroupMemberDescription } from './queries.js';
-import { topicsIn } from './classic/server-assignment.js';
+import { NEWEST_RULES } from '../../base/versions/rules.ts';
+import { partitionId } from '../model.ts';
+import type { Assignment } from './assignors.ts';
+import { isBytes } from './bytes-as-text.ts';
+import { readAssignment, topicsInBytes, topicsInJson } from './consumer-data.ts';
+import type { GroupDescription, GroupMemberDescription } from './queries.ts';
+import { topicsIn } from './classic/server-assignment.ts';
 
 export interface ReadPartition {
   readonly topic: string;

@@ -1,11 +1,11 @@
 /** Tells why a group rebalances, from the group before and after an operation. */
-import type { ReadableImage } from '../image.js';
-import { readAssignment, readSubscription } from './consumer-data.js';
-import { metadataOf, type GroupMember } from './group-member.js';
-import { hasEpochs, type Group } from './group-record.js';
-import { isEmptySet, isSubset } from './partition-sets.js';
-import type { RebalanceCause } from './recorded-rebalance.js';
-import { findReadTopic } from '../offsets-topic/state.js';
+import type { ReadableImage } from '../image.ts';
+import { readAssignment, readSubscription } from './consumer-data.ts';
+import { metadataOf, type GroupMember } from './group-member.ts';
+import { hasEpochs, type Group } from './group-record.ts';
+import { isEmptySet, isSubset } from './partition-sets.ts';
+import type { RebalanceCause } from './recorded-rebalance.ts';
+import { findReadTopic } from '../offsets-topic/state.ts';
 
 /** The client id of the temporary members that `rebalanceGroup()` adds. */
 export const GUEST_CLIENT_ID = 'conclave-guest';

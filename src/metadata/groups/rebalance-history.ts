@@ -3,16 +3,16 @@
  * of the image, so they change neither snapshots nor the result of any operation, and a restored node starts with an
  * empty history.
  */
-import { must } from '../../base/errors/assert.js';
-import { isObject } from '../../base/input/objects.js';
-import { setNewest } from '../../base/collections/recent-map.js';
-import type { ImageDraft } from '../image.js';
-import { MAX_GENERATION } from '../limits.js';
-import { decodeOperation } from '../operation-codec.js';
-import { hasEpochs, type Group } from './group-record.js';
-import { emptyGroup } from './group-changes.js';
-import { findMemberCauses, findOtherCause, topicSizesOf, type GroupStep, type TopicSizes } from './rebalance-causes.js';
-import type { RecordedRebalance } from './recorded-rebalance.js';
+import { must } from '../../base/errors/assert.ts';
+import { isObject } from '../../base/input/objects.ts';
+import { setNewest } from '../../base/collections/recent-map.ts';
+import type { ImageDraft } from '../image.ts';
+import { MAX_GENERATION } from '../limits.ts';
+import { decodeOperation } from '../operation-codec.ts';
+import { hasEpochs, type Group } from './group-record.ts';
+import { emptyGroup } from './group-changes.ts';
+import { findMemberCauses, findOtherCause, topicSizesOf, type GroupStep, type TopicSizes } from './rebalance-causes.ts';
+import type { RecordedRebalance } from './recorded-rebalance.ts';
 
 const MAX_GROUPS = 1_000;
 const MAX_REBALANCES = 50;

@@ -1,5 +1,5 @@
 /** A rebalance with its causes, as `rebalance-history.ts` keeps it. Types only. */
-import type { GroupType } from './group-record.js';
+import type { GroupType } from './group-record.ts';
 
 export interface RecordedRebalance<Cause = RebalanceCause> {
   /** When the rebalance began, in milliseconds since the Unix epoch. */

@@ -2,22 +2,22 @@
  * Removes groups and offsets: `delete_group`, `expire_offsets` (KIP-211), and the offsets of a deleted topic. A group
  * without members and offsets is removed at the next check.
  */
-import type { OperationResult } from '../operation-result.js';
-import { counted } from '../../base/text/words.js';
-import { malformed, rejected } from '../operation-result.js';
-import type { ImageDraft, ReadableImage } from '../image.js';
-import type { InputReader } from '../input-reader.js';
-import type { TopicInfo } from '../model.js';
-import type { OperationContext } from '../operation-handler.js';
-import { offsetsRetentionMs } from '../settings/cluster-settings.js';
-import { dropPending } from '../transactions/pending-commits.js';
-import { findGroup, putOffsets, removeGroup } from './group-image.js';
-import { groupNotFound, readGroupId } from './group-input.js';
-import type { GroupRecord } from './group-record.js';
-import type { CommittedOffset } from './offsets.js';
-import { offsetsOfTopic } from './offsets.js';
-import { subscribedTopics } from './classic/server-assignment.js';
-import { ageAt } from '../ages.js';
+import type { OperationResult } from '../operation-result.ts';
+import { counted } from '../../base/text/words.ts';
+import { malformed, rejected } from '../operation-result.ts';
+import type { ImageDraft, ReadableImage } from '../image.ts';
+import type { InputReader } from '../input-reader.ts';
+import type { TopicInfo } from '../model.ts';
+import type { OperationContext } from '../operation-handler.ts';
+import { offsetsRetentionMs } from '../settings/cluster-settings.ts';
+import { dropPending } from '../transactions/pending-commits.ts';
+import { findGroup, putOffsets, removeGroup } from './group-image.ts';
+import { groupNotFound, readGroupId } from './group-input.ts';
+import type { GroupRecord } from './group-record.ts';
+import type { CommittedOffset } from './offsets.ts';
+import { offsetsOfTopic } from './offsets.ts';
+import { subscribedTopics } from './classic/server-assignment.ts';
+import { ageAt } from '../ages.ts';
 
 export function deleteGroup(draft: ImageDraft, input: InputReader): OperationResult {
   const groupId = readGroupId(input);

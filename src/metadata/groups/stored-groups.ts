@@ -3,10 +3,10 @@
  * offsets, so that no record approaches the maximum length of a string. They are checked like all stored records:
  * anything that operations could not have created throws.
  */
-import { assert, must } from '../../base/errors/assert.js';
-import { has } from '../../base/versions/rules.js';
-import type { ImageDraft } from '../image.js';
-import { InputReader } from '../input-reader.js';
+import { assert, must } from '../../base/errors/assert.ts';
+import { has } from '../../base/versions/rules.ts';
+import type { ImageDraft } from '../image.ts';
+import { InputReader } from '../input-reader.ts';
 import {
   MAX_GENERATION,
   MAX_GROUP_MEMBERS,
@@ -14,26 +14,26 @@ import {
   MAX_REBALANCE_TIMEOUT_MS,
   LONGEST_SESSION_MS,
   MIN_SESSION_TIMEOUT_MS,
-} from '../limits.js';
-import { isTopicId } from '../topic-id.js';
-import { readTopicName } from '../topic-operations.js';
-import type { Assignment } from './assignors.js';
-import { readLeaderEpoch, readOffset } from './commit.js';
-import { LEAVES_TEMPORARILY, readChanges } from './consumer/consumer-input.js';
-import { BROKEN_BY_EARLIER_RULES, findRecordProblem } from './group-invariants.js';
-import { findGroup, listGroups, putGroup, putOffsets } from './group-image.js';
-import { readClient, readGroupId, readInstanceId, readMemberId, readName } from './group-input.js';
-import type { ConsumerMember, GroupMember } from './group-member.js';
-import type { Group, GroupState, SubscribedTopic } from './group-record.js';
-import { plainGroup, type GroupRecord } from './group-record.js';
-import { MemberList } from './member-list.js';
-import { readProtocols } from './classic/join.js';
-import type { CommittedOffset } from './offsets.js';
-import { eachShard } from './offsets.js';
-import { GROUP_TYPE_NAMES } from './group-types.js';
-import { readStreamsMember, readStreamsState } from './streams/streams-input.js';
-import { isTaskKey } from './streams/tasks.js';
-import { update } from '../update.js';
+} from '../limits.ts';
+import { isTopicId } from '../topic-id.ts';
+import { readTopicName } from '../topic-operations.ts';
+import type { Assignment } from './assignors.ts';
+import { readLeaderEpoch, readOffset } from './commit.ts';
+import { LEAVES_TEMPORARILY, readChanges } from './consumer/consumer-input.ts';
+import { BROKEN_BY_EARLIER_RULES, findRecordProblem } from './group-invariants.ts';
+import { findGroup, listGroups, putGroup, putOffsets } from './group-image.ts';
+import { readClient, readGroupId, readInstanceId, readMemberId, readName } from './group-input.ts';
+import type { ConsumerMember, GroupMember } from './group-member.ts';
+import type { Group, GroupState, SubscribedTopic } from './group-record.ts';
+import { plainGroup, type GroupRecord } from './group-record.ts';
+import { MemberList } from './member-list.ts';
+import { readProtocols } from './classic/join.ts';
+import type { CommittedOffset } from './offsets.ts';
+import { eachShard } from './offsets.ts';
+import { GROUP_TYPE_NAMES } from './group-types.ts';
+import { readStreamsMember, readStreamsState } from './streams/streams-input.ts';
+import { isTaskKey } from './streams/tasks.ts';
+import { update } from '../update.ts';
 
 const STATES: readonly GroupState[] = [
   'Empty',

@@ -2,15 +2,15 @@
  * The query `offsets_topic_news`: what the leader of `__consumer_offsets` must write next. It is derived from the
  * changes that the node keeps for watches anyway, so it adds no cost to a commit.
  */
-import { must } from '../../base/errors/assert.js';
-import type { GroupEntry } from '../../kafka/protocol/schemas/offsets-topic.js';
-import { listGroups, wholeSideOf } from '../groups/group-image.js';
-import type { Image, RecordChange } from '../image.js';
-import type { ChangeRing } from '../watching/change-ring.js';
-import { changeOf, type KeptChange } from '../watching/kept-change.js';
-import { entriesOfChange, idOfEntry } from './entries.js';
-import { offsetsTopicIn, offsetsTopicState, type OffsetsTopicState } from './state.js';
-import type { InputReader } from '../input-reader.js';
+import { must } from '../../base/errors/assert.ts';
+import type { GroupEntry } from '../../kafka/protocol/schemas/offsets-topic.ts';
+import { listGroups, wholeSideOf } from '../groups/group-image.ts';
+import type { Image, RecordChange } from '../image.ts';
+import type { ChangeRing } from '../watching/change-ring.ts';
+import { changeOf, type KeptChange } from '../watching/kept-change.ts';
+import { entriesOfChange, idOfEntry } from './entries.ts';
+import { offsetsTopicIn, offsetsTopicState, type OffsetsTopicState } from './state.ts';
+import type { InputReader } from '../input-reader.ts';
 
 export interface OffsetsTopicChanges extends OffsetsTopicState {
   /** Pass this as `afterIndex` in the next query. */

@@ -1,14 +1,14 @@
 /** The records that Kafka would write into `__consumer_offsets` for a change of a group, before they are encoded. */
-import type { GroupEntry } from '../../kafka/protocol/schemas/offsets-topic.js';
-import { NEWEST_RULES } from '../../base/versions/rules.js';
-import { textToBytes } from '../groups/bytes-as-text.js';
-import { isConsumer } from '../groups/consumer/consumer-groups.js';
-import { metadataOf, type GroupMember } from '../groups/group-member.js';
-import type { Group, GroupSide } from '../groups/group-record.js';
-import { isEmptySet, listByTopicId } from '../groups/partition-sets.js';
-import type { Image, Replaced } from '../image.js';
-import { topicIdOf } from '../topic-id.js';
-import { findReadTopic } from './state.js';
+import type { GroupEntry } from '../../kafka/protocol/schemas/offsets-topic.ts';
+import { NEWEST_RULES } from '../../base/versions/rules.ts';
+import { textToBytes } from '../groups/bytes-as-text.ts';
+import { isConsumer } from '../groups/consumer/consumer-groups.ts';
+import { metadataOf, type GroupMember } from '../groups/group-member.ts';
+import type { Group, GroupSide } from '../groups/group-record.ts';
+import { isEmptySet, listByTopicId } from '../groups/partition-sets.ts';
+import type { Image, Replaced } from '../image.ts';
+import { topicIdOf } from '../topic-id.ts';
+import { findReadTopic } from './state.ts';
 
 /** Kafka's numbers for the states of a member. */
 const STABLE = 0;

@@ -1,12 +1,12 @@
 /** Changes the state of `__consumer_offsets`, which `state.ts` describes. */
-import { has } from '../../base/versions/rules.js';
-import { malformed, type OperationResult } from '../operation-result.js';
-import type { ImageDraft } from '../image.js';
-import type { InputReader } from '../input-reader.js';
-import { MAX_OFFSETS_PARTITIONS } from '../limits.js';
-import { findSettings } from '../settings/resource-settings.js';
-import { putSettings } from '../settings/settings-operations.js';
-import { OFFSETS_TOPIC_USE, OFFSETS_TOPIC_USE_KEY, type OffsetsTopicState, offsetsTopicIn } from './state.js';
+import { has } from '../../base/versions/rules.ts';
+import { malformed, type OperationResult } from '../operation-result.ts';
+import type { ImageDraft } from '../image.ts';
+import type { InputReader } from '../input-reader.ts';
+import { MAX_OFFSETS_PARTITIONS } from '../limits.ts';
+import { findSettings } from '../settings/resource-settings.ts';
+import { putSettings } from '../settings/settings-operations.ts';
+import { OFFSETS_TOPIC_USE, OFFSETS_TOPIC_USE_KEY, type OffsetsTopicState, offsetsTopicIn } from './state.ts';
 
 const MAX_RESERVED = 2 ** 31;
 

@@ -3,12 +3,12 @@
  * from the groups, and only while clients read it. That broker first reserves the records' offsets here, so that its
  * successor never assigns a lower one.
  */
-import { has } from '../../base/versions/rules.js';
-import { findTopic, TopicRecord, PARTITIONS_PER_CHUNK, type ReadableImage } from '../image.js';
-import { defaultTopicConfig, settingsKey, type ResourceSettings } from '../model.js';
-import { newPartition } from '../partitions/partition.js';
-import { findSettings } from '../settings/resource-settings.js';
-import { makeTopicId } from '../topic-id.js';
+import { has } from '../../base/versions/rules.ts';
+import { findTopic, TopicRecord, PARTITIONS_PER_CHUNK, type ReadableImage } from '../image.ts';
+import { defaultTopicConfig, settingsKey, type ResourceSettings } from '../model.ts';
+import { newPartition } from '../partitions/partition.ts';
+import { findSettings } from '../settings/resource-settings.ts';
+import { makeTopicId } from '../topic-id.ts';
 
 export const OFFSETS_TOPIC = '__consumer_offsets';
 export const OFFSETS_TOPIC_ID = makeTopicId(OFFSETS_TOPIC, 0);

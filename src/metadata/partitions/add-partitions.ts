@@ -1,22 +1,22 @@
 /** Adds partitions to an existing topic. Kafka's admin API calls this createPartitions. */
-import { has } from '../../base/versions/rules.js';
-import { counted } from '../../base/text/words.js';
-import type { OperationResult } from '../operation-result.js';
-import { malformed, rejected } from '../operation-result.js';
-import { checkAssignment, checkCount } from './assignment.js';
-import { beginOn } from '../broker-states.js';
-import type { ImageDraft, ReadableImage, TopicRecord } from '../image.js';
-import { findTopic, listPartitionsOf } from '../image.js';
-import { changeTopic } from '../image-draft.js';
-import type { InputReader } from '../input-reader.js';
-import { MAX_BROKER_ID, MAX_PARTITIONS_PER_TOPIC } from '../limits.js';
-import { newPartition } from './partition.js';
-import type { OperationContext } from '../operation-handler.js';
-import { writePartitions } from './partition-operations.js';
-import { placeReplicas, type PlacementRequest } from '../placement/place-replicas.js';
-import { replicationFactorOf } from './replication-factor.js';
-import { readFirstLeaderEpoch, readTopicName, topicNotFound } from '../topic-operations.js';
-import { nextModifiedAt } from '../topic-time.js';
+import { has } from '../../base/versions/rules.ts';
+import { counted } from '../../base/text/words.ts';
+import type { OperationResult } from '../operation-result.ts';
+import { malformed, rejected } from '../operation-result.ts';
+import { checkAssignment, checkCount } from './assignment.ts';
+import { beginOn } from '../broker-states.ts';
+import type { ImageDraft, ReadableImage, TopicRecord } from '../image.ts';
+import { findTopic, listPartitionsOf } from '../image.ts';
+import { changeTopic } from '../image-draft.ts';
+import type { InputReader } from '../input-reader.ts';
+import { MAX_BROKER_ID, MAX_PARTITIONS_PER_TOPIC } from '../limits.ts';
+import { newPartition } from './partition.ts';
+import type { OperationContext } from '../operation-handler.ts';
+import { writePartitions } from './partition-operations.ts';
+import { placeReplicas, type PlacementRequest } from '../placement/place-replicas.ts';
+import { replicationFactorOf } from './replication-factor.ts';
+import { readFirstLeaderEpoch, readTopicName, topicNotFound } from '../topic-operations.ts';
+import { nextModifiedAt } from '../topic-time.ts';
 
 export function addPartitions(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const { timestamp, placementSeed } = context;

@@ -2,13 +2,13 @@
  * The rules for replica lists, shared by all operations that set one: the brokers must be distinct and registered, and
  * some or all must be active.
  */
-import type { ErrorValue } from '../../base/errors/errors.js';
-import { counted } from '../../base/text/words.js';
-import { rejected } from '../operation-result.js';
-import type { ReadableImage } from '../image.js';
-import { findBroker } from '../image.js';
-import type { PartitionInfo } from '../model.js';
-import { isActive } from '../broker-states.js';
+import type { ErrorValue } from '../../base/errors/errors.ts';
+import { counted } from '../../base/text/words.ts';
+import { rejected } from '../operation-result.ts';
+import type { ReadableImage } from '../image.ts';
+import { findBroker } from '../image.ts';
+import type { PartitionInfo } from '../model.ts';
+import { isActive } from '../broker-states.ts';
 
 export type Refusal = { readonly error: ErrorValue } | undefined;
 

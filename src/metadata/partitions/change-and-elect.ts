@@ -3,12 +3,12 @@
  * reassignment that can end is ended, and then a leader is elected. Cannot fail. `change-as-asked.ts` sets values that
  * an operator chose.
  */
-import type { BrokerStates } from '../broker-states.js';
-import { type Election, electLeader } from './elections.js';
-import type { PartitionInfo } from '../model.js';
-import { revisePartition } from './partition.js';
-import type { Assignment } from './reassignment.js';
-import { completed } from './reassignment.js';
+import type { BrokerStates } from '../broker-states.ts';
+import { type Election, electLeader } from './elections.ts';
+import type { PartitionInfo } from '../model.ts';
+import { revisePartition } from './partition.ts';
+import type { Assignment } from './reassignment.ts';
+import { completed } from './reassignment.ts';
 
 export interface ChangeContext {
   readonly election: Election;

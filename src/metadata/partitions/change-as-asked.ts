@@ -4,18 +4,18 @@
  * Brokers must be active only for new replicas and where a leader must be found. `change-and-elect.ts` contains the
  * changes that follow from rules.
  */
-import { has } from '../../base/versions/rules.js';
-import type { OperationResult } from '../operation-result.js';
-import { rejected } from '../operation-result.js';
-import type { Refusal } from './assignment.js';
-import { checkLeader, checkReplicas, checkSubset } from './assignment.js';
-import { brokerStates } from '../broker-states.js';
-import type { ReadableImage } from '../image.js';
-import { electLeader } from './elections.js';
-import { MAX_GIVEN_EPOCH } from '../limits.js';
-import type { PartitionInfo } from '../model.js';
-import { type PartitionParts, revisePartition } from './partition.js';
-import { completed, isReassigning, withIsr } from './reassignment.js';
+import { has } from '../../base/versions/rules.ts';
+import type { OperationResult } from '../operation-result.ts';
+import { rejected } from '../operation-result.ts';
+import type { Refusal } from './assignment.ts';
+import { checkLeader, checkReplicas, checkSubset } from './assignment.ts';
+import { brokerStates } from '../broker-states.ts';
+import type { ReadableImage } from '../image.ts';
+import { electLeader } from './elections.ts';
+import { MAX_GIVEN_EPOCH } from '../limits.ts';
+import type { PartitionInfo } from '../model.ts';
+import { type PartitionParts, revisePartition } from './partition.ts';
+import { completed, isReassigning, withIsr } from './reassignment.ts';
 
 /** Absent values stay as they are, or follow from the given ones. */
 export interface WantedChange {

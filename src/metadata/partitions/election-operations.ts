@@ -1,16 +1,16 @@
 /** Explicit elections, requested by an operator or by the controller in its passes. */
-import type { OperationResult } from '../operation-result.js';
-import { malformed } from '../operation-result.js';
-import { brokerStates } from '../broker-states.js';
-import type { ImageDraft } from '../image.js';
-import type { InputReader } from '../input-reader.js';
-import { MAX_CHANGES_PER_OPERATION } from '../limits.js';
-import type { PartitionInfo } from '../model.js';
-import type { ElectionKind } from '../operations.js';
-import type { OperationContext } from '../operation-handler.js';
-import { changeAndElect } from './change-and-elect.js';
-import { findNamedPartitions, readTopicPartition, writePartitions } from './partition-operations.js';
-import { electionFor, findElections, needsElection } from './elections.js';
+import type { OperationResult } from '../operation-result.ts';
+import { malformed } from '../operation-result.ts';
+import { brokerStates } from '../broker-states.ts';
+import type { ImageDraft } from '../image.ts';
+import type { InputReader } from '../input-reader.ts';
+import { MAX_CHANGES_PER_OPERATION } from '../limits.ts';
+import type { PartitionInfo } from '../model.ts';
+import type { ElectionKind } from '../operations.ts';
+import type { OperationContext } from '../operation-handler.ts';
+import { changeAndElect } from './change-and-elect.ts';
+import { findNamedPartitions, readTopicPartition, writePartitions } from './partition-operations.ts';
+import { electionFor, findElections, needsElection } from './elections.ts';
 
 const KINDS: readonly ElectionKind[] = ['preferred', 'unclean', 'online'];
 

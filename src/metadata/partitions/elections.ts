@@ -2,12 +2,12 @@
  * Chooses the leader of a partition by the rules of Kafka's controller (`PartitionChangeBuilder`). Pure choice:
  * `change-and-elect.ts` updates the partition, and the operations decide when to elect.
  */
-import { brokerStates, type BrokerStates } from '../broker-states.js';
-import { compareCodeUnits } from '../code-units.js';
-import { eachTopicRecord, type ReadableImage, type TopicRecord } from '../image.js';
-import type { PartitionInfo, TopicConfig } from '../model.js';
-import type { ElectionKind } from '../operations.js';
-import { clusterSetting } from '../settings/cluster-settings.js';
+import { brokerStates, type BrokerStates } from '../broker-states.ts';
+import { compareCodeUnits } from '../code-units.ts';
+import { eachTopicRecord, type ReadableImage, type TopicRecord } from '../image.ts';
+import type { PartitionInfo, TopicConfig } from '../model.ts';
+import type { ElectionKind } from '../operations.ts';
+import { clusterSetting } from '../settings/cluster-settings.ts';
 
 /**
  * 'preferred': the first replica, if it is eligible. 'online': an eligible leader stays. 'unclean': like 'online', but

@@ -1,9 +1,9 @@
 /** Keeps a topic's `replicationFactor` equal to that of its first partition. */
-import type { ImageDraft } from '../image.js';
-import { findTopic } from '../image.js';
-import { changeTopic } from '../image-draft.js';
-import { nextModifiedAt } from '../topic-time.js';
-import { replicationFactorOf } from './replication-factor.js';
+import type { ImageDraft } from '../image.ts';
+import { findTopic } from '../image.ts';
+import { changeTopic } from '../image-draft.ts';
+import { nextModifiedAt } from '../topic-time.ts';
+import { replicationFactorOf } from './replication-factor.ts';
 
 /** Updates the records of topics after an operation has changed their partitions. */
 export function followReplicas(draft: ImageDraft, timestamp: number): void {

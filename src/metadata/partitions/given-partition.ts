@@ -1,12 +1,12 @@
 /** A new partition with an explicit placement: its replicas, its leader and its ISR. */
-import { rejected, type OperationResult } from '../operation-result.js';
-import { checkAssignment, checkLeader, checkSubset } from './assignment.js';
-import { beginOn } from '../broker-states.js';
-import type { ReadableImage } from '../image.js';
-import type { InputReader } from '../input-reader.js';
-import { MAX_BROKER_ID, MAX_REPLICATION_FACTOR } from '../limits.js';
-import type { GivenPlace, NewPartition } from '../model.js';
-import type { BeginningPartition } from './partition.js';
+import { rejected, type OperationResult } from '../operation-result.ts';
+import { checkAssignment, checkLeader, checkSubset } from './assignment.ts';
+import { beginOn } from '../broker-states.ts';
+import type { ReadableImage } from '../image.ts';
+import type { InputReader } from '../input-reader.ts';
+import { MAX_BROKER_ID, MAX_REPLICATION_FACTOR } from '../limits.ts';
+import type { GivenPlace, NewPartition } from '../model.ts';
+import type { BeginningPartition } from './partition.ts';
 
 export function readGivenPlace(input: InputReader): GivenPlace {
   return {

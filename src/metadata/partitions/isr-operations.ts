@@ -3,22 +3,22 @@
  * equal those of the metadata. A higher one is stale too: it was assigned to an earlier partition of this name, since
  * the applied log is never older than any assigned epoch.
  */
-import { has } from '../../base/versions/rules.js';
-import { malformed, rejected, type OperationResult } from '../operation-result.js';
-import { checkSubset, type Refusal } from './assignment.js';
-import { findRegistration } from '../broker-operations.js';
-import { brokerStates } from '../broker-states.js';
-import { changeAndElect } from './change-and-elect.js';
-import { electionOf } from './elections.js';
-import { readReplicas } from './given-partition.js';
-import { findBroker, type ImageDraft, type ReadableImage } from '../image.js';
-import type { InputReader } from '../input-reader.js';
-import { MAX_BROKER_ID, MAX_REPLICATION_FACTOR } from '../limits.js';
-import type { PartitionInfo } from '../model.js';
-import type { OperationContext } from '../operation-handler.js';
-import type { AlterIsr } from '../operations.js';
-import { findNamedPartition, readTopicPartition, writePartitions } from './partition-operations.js';
-import { withIsr } from './reassignment.js';
+import { has } from '../../base/versions/rules.ts';
+import { malformed, rejected, type OperationResult } from '../operation-result.ts';
+import { checkSubset, type Refusal } from './assignment.ts';
+import { findRegistration } from '../broker-operations.ts';
+import { brokerStates } from '../broker-states.ts';
+import { changeAndElect } from './change-and-elect.ts';
+import { electionOf } from './elections.ts';
+import { readReplicas } from './given-partition.ts';
+import { findBroker, type ImageDraft, type ReadableImage } from '../image.ts';
+import type { InputReader } from '../input-reader.ts';
+import { MAX_BROKER_ID, MAX_REPLICATION_FACTOR } from '../limits.ts';
+import type { PartitionInfo } from '../model.ts';
+import type { OperationContext } from '../operation-handler.ts';
+import type { AlterIsr } from '../operations.ts';
+import { findNamedPartition, readTopicPartition, writePartitions } from './partition-operations.ts';
+import { withIsr } from './reassignment.ts';
 
 export function alterIsr(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationResult {
   const isr = readReplicas(input, 'isr');

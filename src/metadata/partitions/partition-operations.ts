@@ -2,21 +2,21 @@
  * Creates one partition or many (all or none), and has the four operations that update a partition, all by the rules of
  * `change-as-asked.ts`.
  */
-import { must } from '../../base/errors/assert.js';
-import type { ErrorValue } from '../../base/errors/errors.js';
-import { has } from '../../base/versions/rules.js';
-import { malformed, rejected, type OperationResult } from '../operation-result.js';
-import { checkCount } from './assignment.js';
-import { beginAsGiven, readGivenPlace, readLeader, readReplicas } from './given-partition.js';
-import { putPartitions, replacePartition } from '../image-draft.js';
-import { findPartition, findTopic, type ImageDraft, type ReadableImage, type TopicRecord } from '../image.js';
-import type { InputReader } from '../input-reader.js';
-import { MAX_PARTITIONS_PER_TOPIC, MAX_REQUESTED_EPOCH } from '../limits.js';
-import { partitionId, type NewPartition, type PartitionInfo, type TopicInfo } from '../model.js';
-import type { OperationContext } from '../operation-handler.js';
-import { newPartition, type BeginningPartition } from './partition.js';
-import { changeAsAsked, type WantedChange } from './change-as-asked.js';
-import { readTopicName, topicNotFound } from '../topic-operations.js';
+import { must } from '../../base/errors/assert.ts';
+import type { ErrorValue } from '../../base/errors/errors.ts';
+import { has } from '../../base/versions/rules.ts';
+import { malformed, rejected, type OperationResult } from '../operation-result.ts';
+import { checkCount } from './assignment.ts';
+import { beginAsGiven, readGivenPlace, readLeader, readReplicas } from './given-partition.ts';
+import { putPartitions, replacePartition } from '../image-draft.ts';
+import { findPartition, findTopic, type ImageDraft, type ReadableImage, type TopicRecord } from '../image.ts';
+import type { InputReader } from '../input-reader.ts';
+import { MAX_PARTITIONS_PER_TOPIC, MAX_REQUESTED_EPOCH } from '../limits.ts';
+import { partitionId, type NewPartition, type PartitionInfo, type TopicInfo } from '../model.ts';
+import type { OperationContext } from '../operation-handler.ts';
+import { newPartition, type BeginningPartition } from './partition.ts';
+import { changeAsAsked, type WantedChange } from './change-as-asked.ts';
+import { readTopicName, topicNotFound } from '../topic-operations.ts';
 
 export function createPartition(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   const wanted = readNewPartition(input);

@@ -1,6 +1,6 @@
 /** Creates and changes the record of a partition. */
-import type { NewPartition, PartitionInfo } from '../model.js';
-import { isReassigning, type Assignment } from './reassignment.js';
+import type { NewPartition, PartitionInfo } from '../model.ts';
+import { isReassigning, type Assignment } from './reassignment.ts';
 
 export type BeginningPartition = NewPartition & Pick<PartitionInfo, 'isr' | 'offlineReplicas'>;
 

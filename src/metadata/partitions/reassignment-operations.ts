@@ -1,25 +1,25 @@
 /** Begins, changes and cancels reassignments. They end by themselves with the ISR that completes them. */
-import type { OperationResult } from '../operation-result.js';
-import { malformed, rejected } from '../operation-result.js';
-import { checkReplicas } from './assignment.js';
-import { brokerStates } from '../broker-states.js';
-import type { ImageDraft, ReadableImage } from '../image.js';
-import type { InputReader } from '../input-reader.js';
-import { electionOf } from './elections.js';
-import { readReplicas } from './given-partition.js';
-import { MAX_CHANGES_PER_OPERATION, MAX_REPLICATION_FACTOR } from '../limits.js';
-import type { PartitionInfo } from '../model.js';
-import { partitionId } from '../model.js';
-import type { OperationContext } from '../operation-handler.js';
-import type { ChangeContext } from './change-and-elect.js';
-import { changeAndElect } from './change-and-elect.js';
+import type { OperationResult } from '../operation-result.ts';
+import { malformed, rejected } from '../operation-result.ts';
+import { checkReplicas } from './assignment.ts';
+import { brokerStates } from '../broker-states.ts';
+import type { ImageDraft, ReadableImage } from '../image.ts';
+import type { InputReader } from '../input-reader.ts';
+import { electionOf } from './elections.ts';
+import { readReplicas } from './given-partition.ts';
+import { MAX_CHANGES_PER_OPERATION, MAX_REPLICATION_FACTOR } from '../limits.ts';
+import type { PartitionInfo } from '../model.ts';
+import { partitionId } from '../model.ts';
+import type { OperationContext } from '../operation-handler.ts';
+import type { ChangeContext } from './change-and-elect.ts';
+import { changeAndElect } from './change-and-elect.ts';
 import {
   type TopicPartition,
   findNamedPartitions,
   readTopicPartition,
   writePartitions,
-} from './partition-operations.js';
-import { isReassigning, reassigned, reverted } from './reassignment.js';
+} from './partition-operations.ts';
+import { isReassigning, reassigned, reverted } from './reassignment.ts';
 
 interface WantedReassignment extends TopicPartition {
   /** Null cancels the reassignment. */

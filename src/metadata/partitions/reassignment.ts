@@ -2,7 +2,7 @@
  * Moves a partition to other replicas, as in Kafka (KIP-455). First the new replicas are added to the list. Once they
  * are in sync, the old ones are removed. Pure rules on the four lists.
  */
-import { has } from '../../base/versions/rules.js';
+import { has } from '../../base/versions/rules.ts';
 
 /**
  * The lists of a partition. During a reassignment, `replicas` contains the target, followed by the replicas to be

@@ -3,11 +3,11 @@
  * it has partitions (KRaft's `BrokersToIsrs`). It is not part of the image. It follows the changes of each applied
  * operation, and is rebuilt after a restore.
  */
-import { must } from '../../base/errors/assert.js';
-import { compareCodeUnits } from '../code-units.js';
-import type { ReadableImage, RecordChange, TopicRecord } from '../image.js';
-import { eachTopicRecord, findTopic, listPartitionsOf, PARTITIONS_PER_CHUNK } from '../image.js';
-import type { PartitionInfo } from '../model.js';
+import { must } from '../../base/errors/assert.ts';
+import { compareCodeUnits } from '../code-units.ts';
+import type { ReadableImage, RecordChange, TopicRecord } from '../image.ts';
+import { eachTopicRecord, findTopic, listPartitionsOf, PARTITIONS_PER_CHUNK } from '../image.ts';
+import type { PartitionInfo } from '../model.ts';
 
 /** For one topic: how many partitions in each chunk have a replica on the broker. The last count is never 0. */
 type CountsByChunk = number[];

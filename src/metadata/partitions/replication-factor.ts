@@ -2,8 +2,8 @@
  * The number of replicas of a topic's partitions. Kafka stores no such number: its tools and new partitions derive it
  * from an existing partition. Here the topic's record contains it, and follows the first partition.
  */
-import type { TopicRecord } from '../image.js';
-import { findPartition, listPartitionsOf } from '../image.js';
+import type { TopicRecord } from '../image.ts';
+import { findPartition, listPartitionsOf } from '../image.ts';
 
 /** The topic's replication factor. Replicas that a reassignment adds count only once it is complete. */
 export function replicationFactorOf(record: TopicRecord): number {

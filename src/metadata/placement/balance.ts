@@ -2,14 +2,14 @@
  * How evenly the cluster is loaded: the replicas and leaders of each broker and rack, the disks, and the partitions
  * that depend on one rack without need. Includes all registered brokers in any state. Only reads.
  */
-import type { Image } from '../image.js';
-import { listBrokers, nameOfTopic } from '../image.js';
-import { sorted, type LongWork } from '../long-work.js';
-import type { BrokerInfo, BrokerStatus, PartitionInfo } from '../model.js';
-import type { BrokerLoad } from './broker-loads.js';
-import { countLoads } from './broker-loads.js';
-import { usedDiskShare } from './capacity.js';
-import { groupByRack, isUsable } from './usable-brokers.js';
+import type { Image } from '../image.ts';
+import { listBrokers, nameOfTopic } from '../image.ts';
+import { sorted, type LongWork } from '../long-work.ts';
+import type { BrokerInfo, BrokerStatus, PartitionInfo } from '../model.ts';
+import type { BrokerLoad } from './broker-loads.ts';
+import { countLoads } from './broker-loads.ts';
+import { usedDiskShare } from './capacity.ts';
+import { groupByRack, isUsable } from './usable-brokers.ts';
 
 /** All 0 if there are no values. */
 export interface Spread {

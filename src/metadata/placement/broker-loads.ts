@@ -2,11 +2,11 @@
  * The current load of each broker over all topics. It is computed on demand and not stored in the brokers' records.
  * Otherwise every change of a leader, the most frequent operation, would have to write a count.
  */
-import type { ReadableImage, TopicRecord } from '../image.js';
-import { eachTopicRecord } from '../image.js';
-import type { LongWork } from '../long-work.js';
-import type { BrokerInfo } from '../model.js';
-import { estimatePartitionBytes } from './capacity.js';
+import type { ReadableImage, TopicRecord } from '../image.ts';
+import { eachTopicRecord } from '../image.ts';
+import type { LongWork } from '../long-work.ts';
+import type { BrokerInfo } from '../model.ts';
+import { estimatePartitionBytes } from './capacity.ts';
 
 export interface BrokerLoad {
   leaders: number;

@@ -3,7 +3,7 @@
  * more partitions of a topic fit on its disk. A resource that a broker did not report counts as the average of the
  * others, and is ignored if none reported it. The sizes of partitions are estimates.
  */
-import type { BrokerInfo, BrokerResources, TopicConfig } from '../model.js';
+import type { BrokerInfo, BrokerResources, TopicConfig } from '../model.ts';
 
 /**
  * The weight of each resource. The disk counts most, since a partition occupies it even when nothing is read or

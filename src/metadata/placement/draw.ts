@@ -2,8 +2,8 @@
  * Randomness for placements. Its seed comes from the operation, so that every node draws the same numbers. Which
  * numbers a strategy draws, and in which order, is part of the format.
  */
-import { createRandom, drawInteger } from '../../base/random/random.js';
-import { hashOf } from '../buckets.js';
+import { createRandom, drawInteger } from '../../base/random/random.ts';
+import { hashOf } from '../buckets.ts';
 
 /** An integer in [0, bound). */
 export type Draw = (bound: number) => number;

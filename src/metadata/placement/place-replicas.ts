@@ -2,20 +2,20 @@
  * Places the replicas of new partitions. It checks what every strategy needs, and lets the requested one create the
  * lists. The first replica of each list is the preferred leader. The result depends only on the image and the request.
  */
-import type { OperationResult } from '../operation-result.js';
-import { counted } from '../../base/text/words.js';
-import { rejected } from '../operation-result.js';
-import type { ReadableImage } from '../image.js';
-import { MAX_REPLICAS_PER_OPERATION } from '../limits.js';
-import type { Strategy, TopicConfig } from '../model.js';
-import { atOnce } from '../long-work.js';
-import { countLoads } from './broker-loads.js';
-import { createDraw } from './draw.js';
-import { placeByResources } from './resource.js';
-import { placeRoundRobin } from './round-robin.js';
-import { placeStriped } from './striped.js';
-import { isActive } from '../broker-states.js';
-import { listUsableBrokers } from './usable-brokers.js';
+import type { OperationResult } from '../operation-result.ts';
+import { counted } from '../../base/text/words.ts';
+import { rejected } from '../operation-result.ts';
+import type { ReadableImage } from '../image.ts';
+import { MAX_REPLICAS_PER_OPERATION } from '../limits.ts';
+import type { Strategy, TopicConfig } from '../model.ts';
+import { atOnce } from '../long-work.ts';
+import { countLoads } from './broker-loads.ts';
+import { createDraw } from './draw.ts';
+import { placeByResources } from './resource.ts';
+import { placeRoundRobin } from './round-robin.ts';
+import { placeStriped } from './striped.ts';
+import { isActive } from '../broker-states.ts';
+import { listUsableBrokers } from './usable-brokers.ts';
 
 export interface PlacementRequest {
   readonly topic: string;

@@ -4,15 +4,15 @@
  * have space. Within a rack, unfenced brokers come before fenced ones. No broker gets more than its share of the topic
  * while another has less. Then the broker with the least load for its weight wins.
  */
-import { must } from '../../base/errors/assert.js';
-import type { BrokerInfo, TopicConfig } from '../model.js';
-import type { BrokerLoad } from './broker-loads.js';
-import { countRoom, estimatePartitionBytes, weighBrokers } from './capacity.js';
-import type { Draw } from './draw.js';
-import type { Rank } from './rising-queue.js';
-import { compareRanks, RisingQueue } from './rising-queue.js';
-import { isFenced } from '../broker-states.js';
-import { groupByRack } from './usable-brokers.js';
+import { must } from '../../base/errors/assert.ts';
+import type { BrokerInfo, TopicConfig } from '../model.ts';
+import type { BrokerLoad } from './broker-loads.ts';
+import { countRoom, estimatePartitionBytes, weighBrokers } from './capacity.ts';
+import type { Draw } from './draw.ts';
+import type { Rank } from './rising-queue.ts';
+import { compareRanks, RisingQueue } from './rising-queue.ts';
+import { isFenced } from '../broker-states.ts';
+import { groupByRack } from './usable-brokers.ts';
 
 export interface ResourceRequest {
   readonly partitions: number;

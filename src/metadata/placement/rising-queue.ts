@@ -2,7 +2,7 @@
  * A priority queue for items that may lose rank while they wait. It is a binary heap that checks an item again when it
  * reaches the top, and moves it back if necessary. Items of equal rank come in random order.
  */
-import type { Draw } from './draw.js';
+import type { Draw } from './draw.ts';
 
 /** Smaller values come first: by group, then by load, then by other load. */
 export interface Rank {

@@ -2,8 +2,8 @@
  * The simple strategy, which ignores racks and resources: replica j of partition i is on broker (i + j) mod n, in the
  * order of ids.
  */
-import { must } from '../../base/errors/assert.js';
-import type { BrokerInfo } from '../model.js';
+import { must } from '../../base/errors/assert.ts';
+import type { BrokerInfo } from '../model.ts';
 
 /** `brokers`: at least as many as the replication factor. */
 export function placeRoundRobin(

@@ -5,12 +5,12 @@
  * shuffle, so a list that was used for one number 0 and not again before the next seems used up. Here each partition
  * has its own number.
  */
-import { assert, must } from '../../base/errors/assert.js';
-import type { BrokerInfo } from '../model.js';
-import type { Draw } from './draw.js';
-import { shuffle } from './draw.js';
-import { isFenced } from '../broker-states.js';
-import { groupByRack } from './usable-brokers.js';
+import { assert, must } from '../../base/errors/assert.ts';
+import type { BrokerInfo } from '../model.ts';
+import type { Draw } from './draw.ts';
+import { shuffle } from './draw.ts';
+import { isFenced } from '../broker-states.ts';
+import { groupByRack } from './usable-brokers.ts';
 
 export interface Stripes {
   readonly partitions: number;

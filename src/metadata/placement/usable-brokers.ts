@@ -2,12 +2,12 @@
  * The brokers that may get replicas, by KRaft's rule: all registered ones that are not in controlled shutdown. A fenced
  * one is used only if its rack has no other left, and never leads.
  */
-import { has } from '../../base/versions/rules.js';
-import type { ReadableImage } from '../image.js';
-import { compareCodeUnits } from '../code-units.js';
-import { listBrokers } from '../image.js';
-import type { BrokerInfo } from '../model.js';
-import { isActive } from '../broker-states.js';
+import { has } from '../../base/versions/rules.ts';
+import type { ReadableImage } from '../image.ts';
+import { compareCodeUnits } from '../code-units.ts';
+import { listBrokers } from '../image.ts';
+import type { BrokerInfo } from '../model.ts';
+import { isActive } from '../broker-states.ts';
 
 export function isUsable({ status }: Readonly<BrokerInfo>): boolean {
   return status !== 'draining';

@@ -2,37 +2,37 @@
  * Evaluates every query of `queries.ts` against one image. The result is frozen or belongs to the caller, and is never
  * a draft.
  */
-import { unreachable } from '../../base/errors/assert.js';
-import type { NotYet } from '../../consensus/state-machine/state-machine.js';
-import type { OperationResult } from '../operation-result.js';
-import { malformed, rejected } from '../operation-result.js';
-import { baselineOf } from '../baseline.js';
-import { browse } from './browse.js';
-import { dryRun } from '../apply.js';
-import { answerGroupQuery, GROUP_QUERY_TYPES } from '../groups/answer-group-query.js';
-import type { GroupQueryType } from '../groups/queries.js';
-import type { RebalanceHistory } from '../groups/rebalance-history.js';
-import { healthOf, readDefaultMinIsr } from './health.js';
-import type { Image } from '../image.js';
-import { findBroker, findPartition, findTopic, listBrokers, listPartitionsOf, listTopicRecords } from '../image.js';
-import { InputReader } from '../input-reader.js';
-import { atOnce } from '../long-work.js';
-import { MAX_BROKER_ID, MAX_PLACEMENT_SEED } from '../limits.js';
-import type { ClusterMetadata, PartitionInfo } from '../model.js';
-import { defaultTopicConfig, partitionId } from '../model.js';
-import { newPartition } from '../partitions/partition.js';
-import { balanceOf } from '../placement/balance.js';
-import { placeReplicas } from '../placement/place-replicas.js';
-import { beginOn } from '../broker-states.js';
-import type { QueryType } from './queries.js';
-import { isReassigning } from '../partitions/reassignment.js';
-import type { Indexes } from '../indexes.js';
-import { readTopicName, readTopicShape } from '../topic-operations.js';
-import { answerTransactionQuery, TRANSACTION_QUERY_TYPES, type TransactionQueryType } from '../transactions/queries.js';
-import { changesOf } from '../offsets-topic/changes.js';
-import type { ChangeRing } from '../watching/change-ring.js';
-import type { KeptChange } from '../watching/kept-change.js';
-import { changedSince } from './changed-since.js';
+import { unreachable } from '../../base/errors/assert.ts';
+import type { NotYet } from '../../consensus/state-machine/state-machine.ts';
+import type { OperationResult } from '../operation-result.ts';
+import { malformed, rejected } from '../operation-result.ts';
+import { baselineOf } from '../baseline.ts';
+import { browse } from './browse.ts';
+import { dryRun } from '../apply.ts';
+import { answerGroupQuery, GROUP_QUERY_TYPES } from '../groups/answer-group-query.ts';
+import type { GroupQueryType } from '../groups/queries.ts';
+import type { RebalanceHistory } from '../groups/rebalance-history.ts';
+import { healthOf, readDefaultMinIsr } from './health.ts';
+import type { Image } from '../image.ts';
+import { findBroker, findPartition, findTopic, listBrokers, listPartitionsOf, listTopicRecords } from '../image.ts';
+import { InputReader } from '../input-reader.ts';
+import { atOnce } from '../long-work.ts';
+import { MAX_BROKER_ID, MAX_PLACEMENT_SEED } from '../limits.ts';
+import type { ClusterMetadata, PartitionInfo } from '../model.ts';
+import { defaultTopicConfig, partitionId } from '../model.ts';
+import { newPartition } from '../partitions/partition.ts';
+import { balanceOf } from '../placement/balance.ts';
+import { placeReplicas } from '../placement/place-replicas.ts';
+import { beginOn } from '../broker-states.ts';
+import type { QueryType } from './queries.ts';
+import { isReassigning } from '../partitions/reassignment.ts';
+import type { Indexes } from '../indexes.ts';
+import { readTopicName, readTopicShape } from '../topic-operations.ts';
+import { answerTransactionQuery, TRANSACTION_QUERY_TYPES, type TransactionQueryType } from '../transactions/queries.ts';
+import { changesOf } from '../offsets-topic/changes.ts';
+import type { ChangeRing } from '../watching/change-ring.ts';
+import type { KeptChange } from '../watching/kept-change.ts';
+import { changedSince } from './changed-since.ts';
 
 type RecordQueryType = Exclude<QueryType, GroupQueryType | TransactionQueryType>;
 

@@ -2,8 +2,8 @@
  * Returns one page of the brokers, topics or partitions, in order. A page costs time proportional to its size plus
  * recent changes.
  */
-import type { OperationResult } from '../operation-result.js';
-import { malformed } from '../operation-result.js';
+import type { OperationResult } from '../operation-result.ts';
+import { malformed } from '../operation-result.ts';
 import {
   bucketsWithProblems,
   inheritedMinIsr,
@@ -11,13 +11,13 @@ import {
   partitionCounts,
   partitionProblems,
   readDefaultMinIsr,
-} from './health.js';
-import type { HealthFields, PartitionCounts, PartitionReason } from './health.js';
-import type { Image, TopicRecord } from '../image.js';
-import { findTopic, listBrokers, listPartitionsOf, nameOfTopic } from '../image.js';
-import type { InputReader } from '../input-reader.js';
-import { sorted, type LongWork } from '../long-work.js';
-import type { BrokerInfo, PartitionInfo } from '../model.js';
+} from './health.ts';
+import type { HealthFields, PartitionCounts, PartitionReason } from './health.ts';
+import type { Image, TopicRecord } from '../image.ts';
+import { findTopic, listBrokers, listPartitionsOf, nameOfTopic } from '../image.ts';
+import type { InputReader } from '../input-reader.ts';
+import { sorted, type LongWork } from '../long-work.ts';
+import type { BrokerInfo, PartitionInfo } from '../model.ts';
 
 export interface BrowseFields extends HealthFields {
   of: 'brokers' | 'topics' | 'partitions';

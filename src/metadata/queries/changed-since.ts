@@ -2,18 +2,18 @@
  * The query `changed_since`: the current state of everything that has changed after an index. It uses the change
  * history that the node keeps for watches, so unchanged records cost nothing.
  */
-import { must } from '../../base/errors/assert.js';
-import { describeGroup, fetchOffsets } from '../groups/answer-group-query.js';
-import { findGroup, listGroups } from '../groups/group-image.js';
-import type { GroupDescription, GroupQueryValue } from '../groups/queries.js';
-import { findTopic, listBrokers, listPartitionsOf, listTopicRecords, nameOfTopic, type Image } from '../image.js';
-import type { InputReader } from '../input-reader.js';
-import type { BrokerInfo, PartitionInfo, TopicConfig, TopicInfo } from '../model.js';
-import { describeTransactions, type DescribedTransaction } from '../transactions/queries.js';
-import type { ChangeRing } from '../watching/change-ring.js';
-import { changeOf, type KeptChange } from '../watching/kept-change.js';
-import { TouchedRecords } from '../watching/touched-records.js';
-import { topicIdOf } from '../topic-id.js';
+import { must } from '../../base/errors/assert.ts';
+import { describeGroup, fetchOffsets } from '../groups/answer-group-query.ts';
+import { findGroup, listGroups } from '../groups/group-image.ts';
+import type { GroupDescription, GroupQueryValue } from '../groups/queries.ts';
+import { findTopic, listBrokers, listPartitionsOf, listTopicRecords, nameOfTopic, type Image } from '../image.ts';
+import type { InputReader } from '../input-reader.ts';
+import type { BrokerInfo, PartitionInfo, TopicConfig, TopicInfo } from '../model.ts';
+import { describeTransactions, type DescribedTransaction } from '../transactions/queries.ts';
+import type { ChangeRing } from '../watching/change-ring.ts';
+import { changeOf, type KeptChange } from '../watching/kept-change.ts';
+import { TouchedRecords } from '../watching/touched-records.ts';
+import { topicIdOf } from '../topic-id.ts';
 
 export interface ChangedSince {
   /** Pass this as `afterIndex` in the next query. */

@@ -3,15 +3,15 @@
  * brokers and for offline and under-replicated partitions. The count of each bucket and each full chunk is cached, so a
  * repeated call costs time only for what has changed.
  */
-import { isFenced } from '../broker-states.js';
-import type { Chunk, Image, TopicRecord } from '../image.js';
-import type { LongWork } from '../long-work.js';
-import { compareCodeUnits, sortedByKey } from '../code-units.js';
-import { PARTITIONS_PER_CHUNK } from '../image.js';
-import type { InputReader } from '../input-reader.js';
-import { changedSettingsOf } from '../settings/kafka-settings.js';
-import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.js';
-import { partitionId } from '../model.js';
+import { isFenced } from '../broker-states.ts';
+import type { Chunk, Image, TopicRecord } from '../image.ts';
+import type { LongWork } from '../long-work.ts';
+import { compareCodeUnits, sortedByKey } from '../code-units.ts';
+import { PARTITIONS_PER_CHUNK } from '../image.ts';
+import type { InputReader } from '../input-reader.ts';
+import { changedSettingsOf } from '../settings/kafka-settings.ts';
+import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.ts';
+import { partitionId } from '../model.ts';
 
 /**
  * `offlinePartitions` have no leader. `underReplicatedPartitions` have fewer replicas in sync than replicas, not

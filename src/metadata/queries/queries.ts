@@ -1,11 +1,11 @@
 /**
  * All metadata queries, with the types of their fields and results. `answer-query.ts` evaluates them against an image.
  */
-import type { MetadataBaseline } from '../baseline.js';
-import type { BrowseFields, BrowsePage } from './browse.js';
-import type { ConsumerHeartbeat, StreamsHeartbeat } from '../groups/operations.js';
-import type { GroupHeartbeat, GroupQueryMembers, GroupQueryValue } from '../groups/queries.js';
-import type { HealthFields, MetadataHealth } from './health.js';
+import type { MetadataBaseline } from '../baseline.ts';
+import type { BrowseFields, BrowsePage } from './browse.ts';
+import type { ConsumerHeartbeat, StreamsHeartbeat } from '../groups/operations.ts';
+import type { GroupHeartbeat, GroupQueryMembers, GroupQueryValue } from '../groups/queries.ts';
+import type { HealthFields, MetadataHealth } from './health.ts';
 import type {
   BrokerHeartbeat,
   BrokerInfo,
@@ -14,11 +14,11 @@ import type {
   PartitionInfo,
   Strategy,
   TopicInfo,
-} from '../model.js';
-import type { BalanceReport } from '../placement/balance.js';
-import type { TransactionQueryMembers, TransactionQueryValue } from '../transactions/queries.js';
-import type { OffsetsTopicChanges } from '../offsets-topic/changes.js';
-import type { ChangedSince } from './changed-since.js';
+} from '../model.ts';
+import type { BalanceReport } from '../placement/balance.ts';
+import type { TransactionQueryMembers, TransactionQueryValue } from '../transactions/queries.ts';
+import type { OffsetsTopicChanges } from '../offsets-topic/changes.ts';
+import type { ChangedSince } from './changed-since.ts';
 
 export interface QueryMembers extends GroupQueryMembers, TransactionQueryMembers {
   get_broker: { id: number };

@@ -2,20 +2,20 @@
  * Sends large query results from a metadata store's thread to the host in small pieces, so that both threads can
  * process writes in between. All pieces come from the same image, so the result is consistent.
  */
-import type { OperationResult } from '../operation-result.js';
-import { browse } from './browse.js';
-import { healthOf, readDefaultMinIsr } from './health.js';
-import type { Image, TopicRecord } from '../image.js';
-import { findTopic, listBrokers, listPartitionsOf, nameOfTopic } from '../image.js';
-import { InputReader } from '../input-reader.js';
-import { sorted, type LongWork } from '../long-work.js';
-import type { ClusterMetadata } from '../model.js';
-import { partitionId } from '../model.js';
-import { balanceOf } from '../placement/balance.js';
-import { isReassigning } from '../partitions/reassignment.js';
-import type { ImageStep } from '../watching/image-steps.js';
-import { RecordPacker, type PackedRecords } from '../watching/packed-records.js';
-import { packSteps, readSteps } from '../watching/posted-image.js';
+import type { OperationResult } from '../operation-result.ts';
+import { browse } from './browse.ts';
+import { healthOf, readDefaultMinIsr } from './health.ts';
+import type { Image, TopicRecord } from '../image.ts';
+import { findTopic, listBrokers, listPartitionsOf, nameOfTopic } from '../image.ts';
+import { InputReader } from '../input-reader.ts';
+import { sorted, type LongWork } from '../long-work.ts';
+import type { ClusterMetadata } from '../model.ts';
+import { partitionId } from '../model.ts';
+import { balanceOf } from '../placement/balance.ts';
+import { isReassigning } from '../partitions/reassignment.ts';
+import type { ImageStep } from '../watching/image-steps.ts';
+import { RecordPacker, type PackedRecords } from '../watching/packed-records.ts';
+import { packSteps, readSteps } from '../watching/posted-image.ts';
 
 export interface ResultPiece extends Pick<Image, 'version' | 'lastModified'> {
   readonly isMetadata: boolean;

@@ -3,8 +3,8 @@
  * so those that the brokers were started with are in the metadata too. What a client has set for all brokers counts
  * first.
  */
-import { has } from '../../base/versions/rules.js';
-import type { ReadableImage } from '../image.js';
+import { has } from '../../base/versions/rules.ts';
+import type { ReadableImage } from '../image.ts';
 import {
   LONGEST_OFFSET_METADATA,
   LONGEST_SESSION_MS,
@@ -13,10 +13,10 @@ import {
   MAX_SESSION_TIMEOUT_MS,
   OFFSETS_RETENTION_MS,
   TRANSACTION_RETENTION_MS,
-} from '../limits.js';
-import { settingsKey } from '../model.js';
-import { findSettings, STATIC_SETTINGS } from './resource-settings.js';
-import type { GroupType } from '../groups/group-record.js';
+} from '../limits.ts';
+import { settingsKey } from '../model.ts';
+import { findSettings, STATIC_SETTINGS } from './resource-settings.ts';
+import type { GroupType } from '../groups/group-record.ts';
 
 /** Kafka's defaults, except that groups have our limit. The log is replayed with them, so none may change. */
 export const CLUSTER_DEFAULTS = {

@@ -2,11 +2,11 @@
  * Converts topic settings between Kafka's names, as its tools and files use them, and our `TopicConfig`. These
  * functions are public, and throw errors instead of returning them.
  */
-import { invalid } from '../../base/errors/errors.js';
-import { InputReader } from '../input-reader.js';
-import { defaultTopicConfig, type TopicConfig } from '../model.js';
-import { isWholeConfig, setByName, settingText } from './topic-config.js';
-import { isAlwaysShown, TOPIC_SETTINGS, TYPED_FIELDS } from './topic-settings.js';
+import { invalid } from '../../base/errors/errors.ts';
+import { InputReader } from '../input-reader.ts';
+import { defaultTopicConfig, type TopicConfig } from '../model.ts';
+import { isWholeConfig, setByName, settingText } from './topic-config.ts';
+import { isAlwaysShown, TOPIC_SETTINGS, TYPED_FIELDS } from './topic-settings.ts';
 
 /**
  * Converts settings to a config for `createTopic`. Six of them become typed fields, and all others go to `extra` in

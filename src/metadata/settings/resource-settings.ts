@@ -2,9 +2,9 @@
  * Dynamic settings of brokers, clients, groups and users. Topics keep their settings in their own record. The metadata
  * stores any setting; its readers know which ones have an effect.
  */
-import { sortedByKey } from '../code-units.js';
-import { isDraft, type ReadableImage } from '../image.js';
-import type { ResourceKind, ResourceSettings } from '../model.js';
+import { sortedByKey } from '../code-units.ts';
+import { isDraft, type ReadableImage } from '../image.ts';
+import type { ResourceKind, ResourceSettings } from '../model.ts';
 
 /** Result: the ResourceSettings. */
 export interface AlterSettings {

@@ -3,8 +3,8 @@
  * value is stored. Kafka stores the original string, but here equal values must be equal bytes. `topic-settings.ts`
  * assigns a rule to each setting.
  */
-import { unreachable } from '../../base/errors/assert.js';
-import { MAX_SETTING_LENGTH } from '../limits.js';
+import { unreachable } from '../../base/errors/assert.ts';
+import { MAX_SETTING_LENGTH } from '../limits.ts';
 
 export type ValueRule =
   /** `also`: a value that is allowed outside the range. */

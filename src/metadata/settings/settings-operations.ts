@@ -1,13 +1,13 @@
 /** Changes, removes and restores the records of `resource-settings.ts`. */
-import { assert } from '../../base/errors/assert.js';
-import { has } from '../../base/versions/rules.js';
-import { malformed, type OperationResult } from '../operation-result.js';
-import type { ImageDraft } from '../image.js';
-import { InputReader } from '../input-reader.js';
-import { MAX_SETTING_LENGTH, MAX_SETTINGS_PER_RESOURCE } from '../limits.js';
-import { settingsKey, type ResourceKind, type ResourceSettings } from '../model.js';
-import { frozen, update } from '../update.js';
-import { SETTABLE_KINDS, findSettings, listSettings, isStatic } from './resource-settings.js';
+import { assert } from '../../base/errors/assert.ts';
+import { has } from '../../base/versions/rules.ts';
+import { malformed, type OperationResult } from '../operation-result.ts';
+import type { ImageDraft } from '../image.ts';
+import { InputReader } from '../input-reader.ts';
+import { MAX_SETTING_LENGTH, MAX_SETTINGS_PER_RESOURCE } from '../limits.ts';
+import { settingsKey, type ResourceKind, type ResourceSettings } from '../model.ts';
+import { frozen, update } from '../update.ts';
+import { SETTABLE_KINDS, findSettings, listSettings, isStatic } from './resource-settings.ts';
 
 const STORED_KINDS: readonly ResourceKind[] = [...SETTABLE_KINDS, 'age', 'offsetsTopic'];
 const SETTING = /^[a-z][a-z0-9._-]{0,127}$/;

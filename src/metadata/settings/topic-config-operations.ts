@@ -2,19 +2,19 @@
  * Changes a topic's settings: merged from our own form, or incrementally by Kafka's names. The result is checked as a
  * whole. A change without effect writes nothing.
  */
-import type { OperationResult } from '../operation-result.js';
-import { malformed } from '../operation-result.js';
-import type { ImageDraft } from '../image.js';
-import { findTopic } from '../image.js';
-import { replaceTopic } from '../image-draft.js';
-import type { InputReader } from '../input-reader.js';
-import type { TopicConfig } from '../model.js';
-import type { OperationContext } from '../operation-handler.js';
-import { applyConfigChanges, equalConfigs, initialConfig, mergeConfig } from './topic-config.js';
-import { conflictIn } from './topic-config-rules.js';
-import { readTopicName, topicNotFound } from '../topic-operations.js';
-import { nextModifiedAt } from '../topic-time.js';
-import { update } from '../update.js';
+import type { OperationResult } from '../operation-result.ts';
+import { malformed } from '../operation-result.ts';
+import type { ImageDraft } from '../image.ts';
+import { findTopic } from '../image.ts';
+import { replaceTopic } from '../image-draft.ts';
+import type { InputReader } from '../input-reader.ts';
+import type { TopicConfig } from '../model.ts';
+import type { OperationContext } from '../operation-handler.ts';
+import { applyConfigChanges, equalConfigs, initialConfig, mergeConfig } from './topic-config.ts';
+import { conflictIn } from './topic-config-rules.ts';
+import { readTopicName, topicNotFound } from '../topic-operations.ts';
+import { nextModifiedAt } from '../topic-time.ts';
+import { update } from '../update.ts';
 
 export function updateTopic(draft: ImageDraft, input: InputReader, context: OperationContext): OperationResult {
   return changeConfig(draft, input, context, (config) => mergeConfig(config, input.nested('config'), draft.rules));

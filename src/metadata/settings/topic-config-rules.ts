@@ -3,8 +3,8 @@
  * (`validateTopicLogConfigValues`). Kafka does not compare min.insync.replicas with the replication factor, so this
  * file does not either. Tiered storage counts as enabled in the cluster.
  */
-import type { TopicConfig } from '../model.js';
-import { settingText } from './topic-config.js';
+import type { TopicConfig } from '../model.ts';
+import { settingText } from './topic-config.ts';
 
 /** The local retention value that means "the same as the topic's retention". */
 const AS_THE_TOPIC = -2;

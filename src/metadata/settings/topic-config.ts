@@ -6,18 +6,18 @@
  * Functions that return nothing mutate the config, which is a new one or an immer draft. Brokers call the others, and
  * must not load immer.
  */
-import { has, NEWEST_RULES, RULES } from '../../base/versions/rules.js';
-import type { InputReader } from '../input-reader.js';
-import type { ConfigChange, TopicConfig, TypedField } from '../model.js';
-import { defaultTopicConfig } from '../model.js';
-import { allowedValues, canonicalText, elementsOf, isList, type ValueRule } from './setting-values.js';
+import { has, NEWEST_RULES, RULES } from '../../base/versions/rules.ts';
+import type { InputReader } from '../input-reader.ts';
+import type { ConfigChange, TopicConfig, TypedField } from '../model.ts';
+import { defaultTopicConfig } from '../model.ts';
+import { allowedValues, canonicalText, elementsOf, isList, type ValueRule } from './setting-values.ts';
 import {
   findSetting,
   STORED_COMPRESSION_TYPES,
   TOPIC_SETTINGS,
   TYPED_FIELDS,
   unknownSetting,
-} from './topic-settings.js';
+} from './topic-settings.ts';
 
 const CHANGE_KINDS: readonly ConfigChange['op'][] = ['set', 'delete', 'append', 'subtract'];
 

@@ -3,13 +3,13 @@
  * releases differ, the wider range and the newest default apply, so that anything valid in one of them is accepted. Six
  * settings are typed fields of our `TopicConfig`. `topic-config-rules.ts` contains the rules between settings.
  */
-import { has } from '../../base/versions/rules.js';
-import { MAX_REPLICATION_FACTOR } from '../limits.js';
-import { nearestName } from '../../base/input/known-names.js';
-import type { CompressionType, TypedField } from '../model.js';
-import { defaultTopicConfig } from '../model.js';
-import type { ValueRule } from './setting-values.js';
-import { MAX_INT, MAX_LONG, MIN_LONG } from './setting-values.js';
+import { has } from '../../base/versions/rules.ts';
+import { MAX_REPLICATION_FACTOR } from '../limits.ts';
+import { nearestName } from '../../base/input/known-names.ts';
+import type { CompressionType, TypedField } from '../model.ts';
+import { defaultTopicConfig } from '../model.ts';
+import type { ValueRule } from './setting-values.ts';
+import { MAX_INT, MAX_LONG, MIN_LONG } from './setting-values.ts';
 
 export interface TopicSetting {
   readonly rule: ValueRule;

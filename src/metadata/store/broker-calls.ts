@@ -1,7 +1,7 @@
 /** The calls of a broker to the metadata store. Types only. */
-import type { GroupApi } from './group-calls.js';
-import type { MetadataStore } from './metadata-store.js';
-import type { ErrorValue } from '../../base/errors/errors.js';
+import type { GroupApi } from './group-calls.ts';
+import type { MetadataStore } from './metadata-store.ts';
+import type { ErrorValue } from '../../base/errors/errors.ts';
 
 type OfStore = Pick<
   MetadataStore,

@@ -12,17 +12,17 @@ import type {
   StoreCalls,
   StoreMethod,
   StoreValue,
-} from './broker-calls.js';
-import { ClusterError, toErrorValue } from '../../base/errors/errors.js';
-import type { NodeToHost } from '../../consensus/ports/messages.js';
-import type { Member } from '../../consensus/raft/messages.js';
-import { Date } from '../../base/time/real-time.js';
-import type { GroupApi } from './group-calls.js';
-import type { MetadataStore } from './metadata-store.js';
-import { createMetadataStore } from './routed-store.js';
-import { createMetadataRouter, type MetadataRouter, type MetadataRouterOptions } from './metadata-router.js';
-import type { ViewFeed } from './view-feed.js';
-import { deadlineIn, endsBy } from '../../consensus/client/waiting.js';
+} from './broker-calls.ts';
+import { ClusterError, toErrorValue } from '../../base/errors/errors.ts';
+import type { NodeToHost } from '../../consensus/ports/messages.ts';
+import type { Member } from '../../consensus/raft/messages.ts';
+import { Date } from '../../base/time/real-time.ts';
+import type { GroupApi } from './group-calls.ts';
+import type { MetadataStore } from './metadata-store.ts';
+import { createMetadataStore } from './routed-store.ts';
+import { createMetadataRouter, type MetadataRouter, type MetadataRouterOptions } from './metadata-router.ts';
+import type { ViewFeed } from './view-feed.ts';
+import { deadlineIn, endsBy } from '../../consensus/client/waiting.ts';
 
 type NodeStatus = Extract<NodeToHost, { kind: 'status' }>['status'];
 

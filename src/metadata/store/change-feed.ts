@@ -3,12 +3,12 @@
  * watches, and ends those that read too slowly. A feed for a single watch that is catching up receives no more than
  * that watch reads.
  */
-import { ClusterError } from '../../base/errors/errors.js';
-import { ChangeRing } from '../watching/change-ring.js';
-import { watchLimits } from '../watching/limits.js';
-import type { StoreToSubscriber } from '../watching/messages.js';
-import { readChanges, type WatchedChange } from '../watching/posted-changes.js';
-import type { Subscription, SubscriptionOwner, Subscriptions } from './subscriptions.js';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { ChangeRing } from '../watching/change-ring.ts';
+import { watchLimits } from '../watching/limits.ts';
+import type { StoreToSubscriber } from '../watching/messages.ts';
+import { readChanges, type WatchedChange } from '../watching/posted-changes.ts';
+import type { Subscription, SubscriptionOwner, Subscriptions } from './subscriptions.ts';
 
 const { maxUnreadChanges, maxUnreadRecords, windowMessages, catchUpWindowMessages } = watchLimits;
 

@@ -1,11 +1,11 @@
 /** The option `expect` of a write: its type, and its form in the operation. The state machine checks its names. */
-import { invalid } from '../../base/errors/errors.js';
-import { isPlainObject } from '../../base/input/objects.js';
-import type { PlainOperation } from '../operation-codec.js';
-import type { ExpectedField, OperationType } from '../operations.js';
-import { BROKER_FIELDS, fieldsWith, PARTITION_FIELDS, TOPIC_FIELDS } from '../record-fields.js';
-import { plainCopy } from './arguments.js';
-import type { CallOptions } from '../../consensus/client/options.js';
+import { invalid } from '../../base/errors/errors.ts';
+import { isPlainObject } from '../../base/input/objects.ts';
+import type { PlainOperation } from '../operation-codec.ts';
+import type { ExpectedField, OperationType } from '../operations.ts';
+import { BROKER_FIELDS, fieldsWith, PARTITION_FIELDS, TOPIC_FIELDS } from '../record-fields.ts';
+import { plainCopy } from './arguments.ts';
+import type { CallOptions } from '../../consensus/client/options.ts';
 
 /** Fields of a record. One that is `undefined` must be absent. */
 export type Expected<Info> = {

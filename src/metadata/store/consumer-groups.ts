@@ -1,12 +1,12 @@
 /** Consumer groups with their lag: the committed offsets, compared with the ends of the partitions. */
-import { invalid } from '../../base/errors/errors.js';
-import { compareCodeUnits } from '../code-units.js';
-import type { CommittedOffset } from '../groups/offsets.js';
-import type { GroupDescription, GroupListing, GroupQueryValue } from '../groups/queries.js';
-import { readersOf } from '../groups/readers.js';
-import { partitionId } from '../model.js';
-import type { GroupApi } from './group-calls.js';
-import { readOptions, type ReadOptions } from '../../consensus/client/options.js';
+import { invalid } from '../../base/errors/errors.ts';
+import { compareCodeUnits } from '../code-units.ts';
+import type { CommittedOffset } from '../groups/offsets.ts';
+import type { GroupDescription, GroupListing, GroupQueryValue } from '../groups/queries.ts';
+import { readersOf } from '../groups/readers.ts';
+import { partitionId } from '../model.ts';
+import type { GroupApi } from './group-calls.ts';
+import { readOptions, type ReadOptions } from '../../consensus/client/options.ts';
 
 export interface ConsumerGroup extends GroupListing {
   /** The number of members. */

@@ -3,17 +3,17 @@
  * refuse is refused here, so that it never reaches the log.
  */
 import { crc32 } from 'node:zlib';
-import { invalid, toClusterError, type ErrorValue } from '../../base/errors/errors.js';
-import { isObject } from '../../base/input/objects.js';
-import { MAX_PLACEMENT_SEED } from '../limits.js';
-import { operationToText, type PlainOperation } from '../operation-codec.js';
-import type { OperationType } from '../operations.js';
-import { drawInteger, type Random } from '../../base/random/random.js';
-import { Date } from '../../base/time/real-time.js';
-import { tooLarge } from '../../consensus/client/outcomes.js';
-import { clientLimits } from '../../consensus/client/limits.js';
-import { misplaced } from '../../consensus/client/misplaced-argument.js';
-import type { EncodedCommand } from '../../consensus/client/write.js';
+import { invalid, toClusterError, type ErrorValue } from '../../base/errors/errors.ts';
+import { isObject } from '../../base/input/objects.ts';
+import { MAX_PLACEMENT_SEED } from '../limits.ts';
+import { operationToText, type PlainOperation } from '../operation-codec.ts';
+import type { OperationType } from '../operations.ts';
+import { drawInteger, type Random } from '../../base/random/random.ts';
+import { Date } from '../../base/time/real-time.ts';
+import { tooLarge } from '../../consensus/client/outcomes.ts';
+import { clientLimits } from '../../consensus/client/limits.ts';
+import { misplaced } from '../../consensus/client/misplaced-argument.ts';
+import type { EncodedCommand } from '../../consensus/client/write.ts';
 
 /** The operations that place replicas, which depends on a seed. */
 const PLACING: ReadonlySet<unknown> = new Set<OperationType>(['create_topic', 'create_topics', 'add_partitions']);

@@ -3,7 +3,7 @@
  * waits for other members consists of a write and a read, which completes once they have joined. Both have the caller's
  * deadline.
  */
-import { ClusterError } from '../../base/errors/errors.js';
+import { ClusterError } from '../../base/errors/errors.ts';
 import type {
   GroupDescription,
   GroupHeartbeat,
@@ -11,7 +11,7 @@ import type {
   GroupQueryValue,
   GroupTopic,
   JoinedGroup,
-} from '../groups/queries.js';
+} from '../groups/queries.ts';
 import type {
   CommitOffsets,
   ConsumerHeartbeat,
@@ -22,10 +22,10 @@ import type {
   RefusedOffset,
   StreamsHeartbeat,
   SyncGroup,
-} from '../groups/operations.js';
-import type { StreamsHeartbeatAnswer } from '../groups/streams/model.js';
-import type { MetadataCalls, Sequel } from './metadata-calls.js';
-import type { CallOptions, ReadOptions } from '../../consensus/client/options.js';
+} from '../groups/operations.ts';
+import type { StreamsHeartbeatAnswer } from '../groups/streams/model.ts';
+import type { MetadataCalls, Sequel } from './metadata-calls.ts';
+import type { CallOptions, ReadOptions } from '../../consensus/client/options.ts';
 
 export interface GroupApi {
   /**

@@ -2,10 +2,10 @@
  * The fields that each operation and query accepts. A misspelt one is refused before the operation is encoded. Log
  * entries are applied as they are. The types ensure that these lists are complete.
  */
-import { invalid } from '../../base/errors/errors.js';
-import { unknownName } from '../../base/input/known-names.js';
-import type { Claims, TopicPartitions } from '../groups/operations.js';
-import { topicConfigOf } from '../settings/kafka-settings.js';
+import { invalid } from '../../base/errors/errors.ts';
+import { unknownName } from '../../base/input/known-names.ts';
+import type { Claims, TopicPartitions } from '../groups/operations.ts';
+import { topicConfigOf } from '../settings/kafka-settings.ts';
 import type {
   BrokerChange,
   BrokerResources,
@@ -15,11 +15,11 @@ import type {
   Operation,
   PartitionChange,
   TopicConfig,
-} from '../model.js';
-import type { CreateTopic, ExpectedField, OperationData, OperationType } from '../operations.js';
-import type { ControllerRequestFields, QueryMembers } from '../queries/queries.js';
-import { TOPIC_SETTINGS, TYPED_FIELDS } from '../settings/topic-settings.js';
-import type { ProducerEpoch } from '../transactions/transaction.js';
+} from '../model.ts';
+import type { CreateTopic, ExpectedField, OperationData, OperationType } from '../operations.ts';
+import type { ControllerRequestFields, QueryMembers } from '../queries/queries.ts';
+import { TOPIC_SETTINGS, TYPED_FIELDS } from '../settings/topic-settings.ts';
+import type { ProducerEpoch } from '../transactions/transaction.ts';
 import {
   BROKER_RECORDS,
   GROUP_RECORDS,
@@ -29,7 +29,7 @@ import {
   PARTITION_RECORDS,
   TOPIC_RECORDS,
   type ReturnedRecord,
-} from './returned-records.js';
+} from './returned-records.ts';
 
 /** Null accepts any value. A shape also applies to each object in an array. A function returns the value to send. */
 type Taken = Shape | null | ((value: unknown) => unknown);

@@ -1,20 +1,20 @@
 /** A router for the metadata: it also has watches, views, packed results, and requests to the controller. */
-import type { ClusterError, ErrorValue } from '../../base/errors/errors.js';
-import { randomUuid } from '../../base/random/random-uuid.js';
-import type { Clock } from '../../base/time/clock.js';
-import type { Interruption } from '../../consensus/client/call.js';
-import type { Read } from '../../consensus/client/reads.js';
-import type { ExtensionHost, RouterExtension } from '../../consensus/client/router-extension.js';
-import { Router, type RouterOptions } from '../../consensus/client/router.js';
-import type { ListedResults } from '../../consensus/ports/messages.js';
-import { isControllerRequest } from '../controller-requests.js';
-import { CollectedResult } from '../queries/result-pieces.js';
-import type { StoreToSubscriber } from '../watching/messages.js';
-import type { Encoding } from './encode-operation.js';
-import { unpackResults, type PackedRecordResults } from './packed-results.js';
-import { Subscriptions } from './subscriptions.js';
-import { Views } from './view-feed.js';
-import { Watches } from './watches.js';
+import type { ClusterError, ErrorValue } from '../../base/errors/errors.ts';
+import { randomUuid } from '../../base/random/random-uuid.ts';
+import type { Clock } from '../../base/time/clock.ts';
+import type { Interruption } from '../../consensus/client/call.ts';
+import type { Read } from '../../consensus/client/reads.ts';
+import type { ExtensionHost, RouterExtension } from '../../consensus/client/router-extension.ts';
+import { Router, type RouterOptions } from '../../consensus/client/router.ts';
+import type { ListedResults } from '../../consensus/ports/messages.ts';
+import { isControllerRequest } from '../controller-requests.ts';
+import { CollectedResult } from '../queries/result-pieces.ts';
+import type { StoreToSubscriber } from '../watching/messages.ts';
+import type { Encoding } from './encode-operation.ts';
+import { unpackResults, type PackedRecordResults } from './packed-results.ts';
+import { Subscriptions } from './subscriptions.ts';
+import { Views } from './view-feed.ts';
+import { Watches } from './watches.ts';
 
 export type MetadataRouter = Router<MetadataExtension>;
 export type MetadataRouterOptions = RouterOptions & Encoding;

@@ -3,7 +3,7 @@
  * order in which they took effect. Reads are linearizable by default, but not ordered with writes that are still
  * pending. Returned values belong to the caller. Every rejection is a `ClusterError`.
  */
-import type { MetadataHealth } from '../queries/health.js';
+import type { MetadataHealth } from '../queries/health.ts';
 import type {
   BrokerChange,
   BrokerHeartbeat,
@@ -21,14 +21,14 @@ import type {
   Strategy,
   TopicConfig,
   TopicInfo,
-} from '../model.js';
-import type { AlterIsr } from '../operations.js';
-import type { WatchedChange } from '../watching/posted-changes.js';
-import type { ConditionalOptions } from './conditions.js';
-import type { GroupApi } from './group-calls.js';
-import type { TopicResult } from './metadata-calls.js';
-import type { MetadataView } from './metadata-view.js';
-import type { CallOptions, ReadOptions, ValidateOptions, Wait, WatchOptions } from '../../consensus/client/options.js';
+} from '../model.ts';
+import type { AlterIsr } from '../operations.ts';
+import type { WatchedChange } from '../watching/posted-changes.ts';
+import type { ConditionalOptions } from './conditions.ts';
+import type { GroupApi } from './group-calls.ts';
+import type { TopicResult } from './metadata-calls.ts';
+import type { MetadataView } from './metadata-view.ts';
+import type { CallOptions, ReadOptions, ValidateOptions, Wait, WatchOptions } from '../../consensus/client/options.ts';
 
 export interface MetadataStore extends AsyncDisposable {
   /** Rejects with `BrokerExists`. */

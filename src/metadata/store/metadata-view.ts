@@ -2,16 +2,16 @@
  * `store.view()`: a copy of the metadata in the caller's own thread, kept up to date. `view-feed.ts` creates the image,
  * which all views of a host share. The results of a store's calls wait here until its views have caught up.
  */
-import { ClusterError, invalid } from '../../base/errors/errors.js';
-import { refuseUnknown } from '../../base/input/known-names.js';
-import { isObject } from '../../base/input/objects.js';
-import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.js';
-import type { CallLimits, Interruption } from '../../consensus/client/call.js';
-import { readCallArguments, readLogIndex, unreadable } from '../../consensus/client/options.js';
-import type { Wait } from '../../consensus/client/options.js';
-import { callerDeadline, checkDeadline, endsBy, timeoutMessage } from '../../consensus/client/waiting.js';
-import type { MetadataRouter } from './metadata-router.js';
-import type { ViewFeed } from './view-feed.js';
+import { ClusterError, invalid } from '../../base/errors/errors.ts';
+import { refuseUnknown } from '../../base/input/known-names.ts';
+import { isObject } from '../../base/input/objects.ts';
+import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.ts';
+import type { CallLimits, Interruption } from '../../consensus/client/call.ts';
+import { readCallArguments, readLogIndex, unreadable } from '../../consensus/client/options.ts';
+import type { Wait } from '../../consensus/client/options.ts';
+import { callerDeadline, checkDeadline, endsBy, timeoutMessage } from '../../consensus/client/waiting.ts';
+import type { MetadataRouter } from './metadata-router.ts';
+import type { ViewFeed } from './view-feed.ts';
 
 type Truthy<Value> = Exclude<Value, false | 0 | '' | null | undefined>;
 

@@ -1,6 +1,6 @@
 /** The methods of the store by their operation or query, so that an error can name the call and show its arguments. */
-import type { OperationType } from '../operations.js';
-import type { ControllerRequestType, QueryType } from '../queries/queries.js';
+import type { OperationType } from '../operations.ts';
+import type { ControllerRequestType, QueryType } from '../queries/queries.ts';
 
 export type CallType = OperationType | QueryType | ControllerRequestType;
 

@@ -2,10 +2,10 @@
  * Packs metadata results for the trip from a metadata-store's thread to a client. Most are a partition or null, and
  * travel as numbers, which is faster than cloning an object for each.
  */
-import type { OperationResult } from '../operation-result.js';
-import type { PartitionInfo } from '../model.js';
-import { RecordPacker, RecordReader, type PackedRecords } from '../watching/packed-records.js';
-import type { ListedResults, PackedResults, StoreToHost } from '../../consensus/ports/messages.js';
+import type { OperationResult } from '../operation-result.ts';
+import type { PartitionInfo } from '../model.ts';
+import { RecordPacker, RecordReader, type PackedRecords } from '../watching/packed-records.ts';
+import type { ListedResults, PackedResults, StoreToHost } from '../../consensus/ports/messages.ts';
 
 export interface PackedRecordResults extends PackedResults {
   readonly records: PackedRecords;

@@ -2,9 +2,9 @@
  * The records that the store returns, and that a caller may pass back as an argument. A call then omits the fields that
  * it has no use for. In any other object the same fields are refused, since the caller expects an effect.
  */
-import type { GroupDescription, GroupMemberDescription, JoinedGroup } from '../groups/queries.js';
-import type { BrowsedBroker } from '../queries/browse.js';
-import { BROKER_FIELDS, fieldsWith, PARTITION_FIELDS, TOPIC_FIELDS } from '../record-fields.js';
+import type { GroupDescription, GroupMemberDescription, JoinedGroup } from '../groups/queries.ts';
+import type { BrowsedBroker } from '../queries/browse.ts';
+import { BROKER_FIELDS, fieldsWith, PARTITION_FIELDS, TOPIC_FIELDS } from '../record-fields.ts';
 
 export interface ReturnedRecord {
   /** An argument counts as this record if it has all of these fields. */

@@ -2,15 +2,15 @@
  * The views of one store. A call settles only once they have reached the index of its result, so that a view never
  * shows older data than an earlier call.
  */
-import { ClusterError } from '../../base/errors/errors.js';
-import type { Call, Interruption } from '../../consensus/client/call.js';
-import { OpenView } from './metadata-view.js';
-import type { MetadataView } from './metadata-view.js';
-import { readCallArguments, unreadable } from '../../consensus/client/options.js';
-import type { CallArguments } from '../../consensus/client/options.js';
-import { stopped } from '../../consensus/client/outcomes.js';
-import type { MetadataRouter } from './metadata-router.js';
-import type { ViewFeed } from './view-feed.js';
+import { ClusterError } from '../../base/errors/errors.ts';
+import type { Call, Interruption } from '../../consensus/client/call.ts';
+import { OpenView } from './metadata-view.ts';
+import type { MetadataView } from './metadata-view.ts';
+import { readCallArguments, unreadable } from '../../consensus/client/options.ts';
+import type { CallArguments } from '../../consensus/client/options.ts';
+import { stopped } from '../../consensus/client/outcomes.ts';
+import type { MetadataRouter } from './metadata-router.ts';
+import type { ViewFeed } from './view-feed.ts';
 
 /** A call whose response has arrived. */
 export interface Answered<Asked extends Call> {

@@ -2,10 +2,10 @@
  * A refusal is stored under its request id like any other result, so a retry with that id can never succeed. The client
  * says so, since the results in the log must not change. Pure.
  */
-import { toClusterError, type ErrorValue } from '../../base/errors/errors.js';
-import { isObject } from '../../base/input/objects.js';
-import { asSentence } from '../../base/text/words.js';
-import type { OperationResult } from '../operation-result.js';
+import { toClusterError, type ErrorValue } from '../../base/errors/errors.ts';
+import { isObject } from '../../base/input/objects.ts';
+import { asSentence } from '../../base/text/words.ts';
+import type { OperationResult } from '../operation-result.ts';
 
 const ADVICE = 'This refusal is stored under the request id, so retry with a new id.';
 

@@ -3,9 +3,9 @@
  * another one becomes leader, the subscription continues there from the same position. Every metadata-store has the
  * same changes, so none is lost or repeated. `change-feed.ts` and `view-feed.ts` use the data.
  */
-import { toClusterError, type ClusterError, type ErrorValue } from '../../base/errors/errors.js';
-import type { StoreToSubscriber, SubscriberToStore } from '../watching/messages.js';
-import { setImmediate } from '../../base/time/real-time.js';
+import { toClusterError, type ClusterError, type ErrorValue } from '../../base/errors/errors.ts';
+import type { StoreToSubscriber, SubscriberToStore } from '../watching/messages.ts';
+import { setImmediate } from '../../base/time/real-time.ts';
 
 /** One incarnation of a node, as subscriptions see it. */
 export interface SubscriptionLink {

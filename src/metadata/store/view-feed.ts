@@ -1,12 +1,12 @@
 /** The image of one subscription, which several views share, and the callers that wait for it to reach an index. */
-import type { ClusterError } from '../../base/errors/errors.js';
-import { watchLimits } from '../watching/limits.js';
-import type { StoreToSubscriber } from '../watching/messages.js';
-import { readSteps } from '../watching/posted-image.js';
-import { ViewDraft } from '../watching/view-draft.js';
-import { ViewImage } from '../watching/view-image.js';
-import type { AbortWatch, CallLimits, Interruption } from '../../consensus/client/call.js';
-import type { Subscription, SubscriptionOwner, Subscriptions } from './subscriptions.js';
+import type { ClusterError } from '../../base/errors/errors.ts';
+import { watchLimits } from '../watching/limits.ts';
+import type { StoreToSubscriber } from '../watching/messages.ts';
+import { readSteps } from '../watching/posted-image.ts';
+import { ViewDraft } from '../watching/view-draft.ts';
+import { ViewImage } from '../watching/view-image.ts';
+import type { AbortWatch, CallLimits, Interruption } from '../../consensus/client/call.ts';
+import type { Subscription, SubscriptionOwner, Subscriptions } from './subscriptions.ts';
 
 export interface ViewFeedHost {
   readonly aborts: AbortWatch;

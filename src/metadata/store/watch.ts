@@ -2,9 +2,9 @@
  * One consumer of changes, which reads its feed at its own pace. It is not an async generator, since ten consumers of
  * all writes call `next` a million times a second.
  */
-import type { ClusterError } from '../../base/errors/errors.js';
-import type { WatchedChange } from '../watching/posted-changes.js';
-import type { ChangeFeed, FeedReader } from './change-feed.js';
+import type { ClusterError } from '../../base/errors/errors.ts';
+import type { WatchedChange } from '../watching/posted-changes.ts';
+import type { ChangeFeed, FeedReader } from './change-feed.ts';
 
 interface Waiting {
   readonly resolve: (result: IteratorResult<WatchedChange, undefined>) => void;

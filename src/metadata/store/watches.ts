@@ -2,13 +2,13 @@
  * All watches of a host. Those that are up to date share one feed for each node asked. A watch that begins further back
  * first catches up in a feed of its own, and then joins them.
  */
-import { ClusterError } from '../../base/errors/errors.js';
-import type { AbortWatch } from '../../consensus/client/call.js';
-import { ChangeFeed } from './change-feed.js';
-import { stopped } from '../../consensus/client/outcomes.js';
-import type { Subscriptions } from './subscriptions.js';
-import { Watch } from './watch.js';
-import type { WatchOwner } from './watch.js';
+import { ClusterError } from '../../base/errors/errors.ts';
+import type { AbortWatch } from '../../consensus/client/call.ts';
+import { ChangeFeed } from './change-feed.ts';
+import { stopped } from '../../consensus/client/outcomes.ts';
+import type { Subscriptions } from './subscriptions.ts';
+import { Watch } from './watch.ts';
+import type { WatchOwner } from './watch.ts';
 
 export interface WatchesHost {
   readonly aborts: AbortWatch;

@@ -3,12 +3,12 @@
  * would replace newer ones. The record of another broker, topic or partition is a template, and has no condition.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { invalid } from '../../base/errors/errors.js';
-import { isObject } from '../../base/input/objects.js';
-import type { PlainOperation } from '../operation-codec.js';
-import { malformed, type OperationResult } from '../operation-result.js';
-import type { ExpectedField } from '../operations.js';
-import { BROKER_FIELDS, fieldsWith, PARTITION_FIELDS, TOPIC_FIELDS } from '../record-fields.js';
+import { invalid } from '../../base/errors/errors.ts';
+import { isObject } from '../../base/input/objects.ts';
+import type { PlainOperation } from '../operation-codec.ts';
+import { malformed, type OperationResult } from '../operation-result.ts';
+import type { ExpectedField } from '../operations.ts';
+import { BROKER_FIELDS, fieldsWith, PARTITION_FIELDS, TOPIC_FIELDS } from '../record-fields.ts';
 
 interface RecordKind {
   readonly defining: readonly string[];

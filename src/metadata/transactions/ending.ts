@@ -1,13 +1,13 @@
 /** The outcome of a transaction that is ending, for the leaders of its partitions, which write it into their logs. */
-import { findPartition, findTopic, type ReadableImage } from '../image.js';
-import { MAX_PRODUCER_EPOCH } from '../limits.js';
+import { findPartition, findTopic, type ReadableImage } from '../image.ts';
+import { MAX_PRODUCER_EPOCH } from '../limits.ts';
 import {
   identityOf,
   isEnding,
   type ProducerEpoch,
   type Transaction,
   type TransactionPartition,
-} from './transaction.js';
+} from './transaction.ts';
 
 /** What the leaders of the partitions must write. */
 export interface EndingTransaction extends ProducerEpoch {

@@ -1,12 +1,12 @@
 /** Forgets transactional ids that no producer has used for `transactional.id.expiration.ms`. */
-import type { OperationResult } from '../operation-result.js';
-import type { ImageDraft, ReadableImage } from '../image.js';
-import type { InputReader } from '../input-reader.js';
-import type { OperationContext } from '../operation-handler.js';
-import { clusterSetting } from '../settings/cluster-settings.js';
-import { eachTransaction } from './transaction-image.js';
-import { isEnding } from './transaction.js';
-import { ageAt } from '../ages.js';
+import type { OperationResult } from '../operation-result.ts';
+import type { ImageDraft, ReadableImage } from '../image.ts';
+import type { InputReader } from '../input-reader.ts';
+import type { OperationContext } from '../operation-handler.ts';
+import { clusterSetting } from '../settings/cluster-settings.ts';
+import { eachTransaction } from './transaction-image.ts';
+import { isEnding } from './transaction.ts';
+import { ageAt } from '../ages.ts';
 
 export function expiredIds(image: ReadableImage, timestamp: number): string[] {
   const lifetimeMs = clusterSetting(image, 'transactional.id.expiration.ms');

@@ -3,9 +3,9 @@
  * Types only. All of them refuse other producers than the current one: ProducerFenced, or UnknownProducer for an id
  * that the transactional id never had.
  */
-import type { CommitOffsets, RefusedOffset } from '../groups/operations.js';
-import type { EndingTransaction } from './ending.js';
-import type { ProducerEpoch, TransactionPartition } from './transaction.js';
+import type { CommitOffsets, RefusedOffset } from '../groups/operations.ts';
+import type { EndingTransaction } from './ending.ts';
+import type { ProducerEpoch, TransactionPartition } from './transaction.ts';
 
 /**
  * Result: the new `ProducerEpoch`, or `{ ending: true }` if a transaction must end first. An open one is aborted for

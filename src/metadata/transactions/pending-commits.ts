@@ -3,14 +3,14 @@
  * and deletions is that of TxnOffsetCommit, not that of the transaction's end. Rules before version 11 do not follow
  * this.
  */
-import { has } from '../../base/versions/rules.js';
-import { findGroup, putGroup, putOffsets } from '../groups/group-image.js';
-import { emptyGroup } from '../groups/group-changes.js';
-import { findOffset, NO_OFFSETS, type CommittedOffset } from '../groups/offsets.js';
-import type { ImageDraft } from '../image.js';
-import { changeTransaction, listWithOffsets } from './transaction-image.js';
-import type { PendingOffsets, TransactionPartition } from './transaction.js';
-import { idOf } from './pending-offsets.js';
+import { has } from '../../base/versions/rules.ts';
+import { findGroup, putGroup, putOffsets } from '../groups/group-image.ts';
+import { emptyGroup } from '../groups/group-changes.ts';
+import { findOffset, NO_OFFSETS, type CommittedOffset } from '../groups/offsets.ts';
+import type { ImageDraft } from '../image.ts';
+import { changeTransaction, listWithOffsets } from './transaction-image.ts';
+import type { PendingOffsets, TransactionPartition } from './transaction.ts';
+import { idOf } from './pending-offsets.ts';
 
 /** Creates the group. The offsets are never dated before those that they replace, even if the clock has gone back. */
 export function beginPending(draft: ImageDraft, added: PendingOffsets, timestamp: number): PendingOffsets {

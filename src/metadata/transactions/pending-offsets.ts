@@ -1,6 +1,6 @@
 /** The list of offsets that an open transaction will commit. `pending-commits.ts` applies them to the groups. */
-import { partitionId } from '../model.js';
-import type { PendingOffsets, TransactionPartition } from './transaction.js';
+import { partitionId } from '../model.ts';
+import type { PendingOffsets, TransactionPartition } from './transaction.ts';
 
 export function withPending(pending: readonly PendingOffsets[], added: PendingOffsets): readonly PendingOffsets[] {
   const before = pending.find(({ groupId }) => groupId === added.groupId)?.offsets ?? [];

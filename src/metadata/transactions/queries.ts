@@ -1,14 +1,14 @@
 /** The transaction queries, their result types, and their evaluation against an image. */
-import { unreachable } from '../../base/errors/assert.js';
-import type { OperationResult } from '../operation-result.js';
-import { compareCodeUnits } from '../code-units.js';
-import { readGroupId } from '../groups/group-input.js';
-import type { Image } from '../image.js';
-import type { InputReader } from '../input-reader.js';
-import { endingOf, type EndingTransaction } from './ending.js';
-import { readTransactionalId } from './transaction-input.js';
-import { eachTransaction, findTransaction, listWithOffsets } from './transaction-image.js';
-import { isEnding, type Transaction, type TransactionPartition } from './transaction.js';
+import { unreachable } from '../../base/errors/assert.ts';
+import type { OperationResult } from '../operation-result.ts';
+import { compareCodeUnits } from '../code-units.ts';
+import { readGroupId } from '../groups/group-input.ts';
+import type { Image } from '../image.ts';
+import type { InputReader } from '../input-reader.ts';
+import { endingOf, type EndingTransaction } from './ending.ts';
+import { readTransactionalId } from './transaction-input.ts';
+import { eachTransaction, findTransaction, listWithOffsets } from './transaction-image.ts';
+import { isEnding, type Transaction, type TransactionPartition } from './transaction.ts';
 
 export interface TransactionQueryMembers {
   get_transaction: { transactionalId: string };

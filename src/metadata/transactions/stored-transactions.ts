@@ -1,13 +1,13 @@
 /** Transactions of a snapshot, checked like all stored records: what operations could not have created throws. */
-import { assert } from '../../base/errors/assert.js';
-import { readLeaderEpoch, readOffset } from '../groups/commit.js';
-import { readGroupId } from '../groups/group-input.js';
-import type { ImageDraft } from '../image.js';
-import { InputReader } from '../input-reader.js';
-import { MAX_PRODUCER_EPOCH } from '../limits.js';
-import { readPartitions, readProducerEpoch, readTimeout, readTransactionalId } from './transaction-input.js';
-import { findTransaction, putTransaction } from './transaction-image.js';
-import { type PendingOffsets, type Transaction, type TransactionState } from './transaction.js';
+import { assert } from '../../base/errors/assert.ts';
+import { readLeaderEpoch, readOffset } from '../groups/commit.ts';
+import { readGroupId } from '../groups/group-input.ts';
+import type { ImageDraft } from '../image.ts';
+import { InputReader } from '../input-reader.ts';
+import { MAX_PRODUCER_EPOCH } from '../limits.ts';
+import { readPartitions, readProducerEpoch, readTimeout, readTransactionalId } from './transaction-input.ts';
+import { findTransaction, putTransaction } from './transaction-image.ts';
+import { type PendingOffsets, type Transaction, type TransactionState } from './transaction.ts';
 
 const STATES: readonly TransactionState[] = [
   'Empty',

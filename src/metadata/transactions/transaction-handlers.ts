@@ -3,28 +3,28 @@
  * offsets of an open transaction with the group, and commits them by a marker. Here one operation decides the outcome
  * and commits the offsets.
  */
-import { has } from '../../base/versions/rules.js';
-import { malformed, rejected, type OperationResult } from '../operation-result.js';
-import type { Refusal } from '../partitions/assignment.js';
-import { commitPending, readPendingCommit, refusePartition } from '../groups/commit.js';
-import { readGroupId } from '../groups/group-input.js';
-import type { ImageDraft } from '../image.js';
-import type { InputReader } from '../input-reader.js';
-import { MAX_PARTITIONS_PER_TRANSACTION, MAX_PRODUCER_EPOCH, MAX_TRANSACTIONS } from '../limits.js';
-import type { OperationContext, OperationHandler } from '../operation-handler.js';
-import { endingOf } from './ending.js';
-import { expireTransactionalIds, forgetExpiredIds } from './expiry.js';
-import type { TransactionOperationData } from './operations.js';
-import { idOf, withPending } from './pending-offsets.js';
-import { beginPending, commitNewest } from './pending-commits.js';
+import { has } from '../../base/versions/rules.ts';
+import { malformed, rejected, type OperationResult } from '../operation-result.ts';
+import type { Refusal } from '../partitions/assignment.ts';
+import { commitPending, readPendingCommit, refusePartition } from '../groups/commit.ts';
+import { readGroupId } from '../groups/group-input.ts';
+import type { ImageDraft } from '../image.ts';
+import type { InputReader } from '../input-reader.ts';
+import { MAX_PARTITIONS_PER_TRANSACTION, MAX_PRODUCER_EPOCH, MAX_TRANSACTIONS } from '../limits.ts';
+import type { OperationContext, OperationHandler } from '../operation-handler.ts';
+import { endingOf } from './ending.ts';
+import { expireTransactionalIds, forgetExpiredIds } from './expiry.ts';
+import type { TransactionOperationData } from './operations.ts';
+import { idOf, withPending } from './pending-offsets.ts';
+import { beginPending, commitNewest } from './pending-commits.ts';
 import {
   changeTransaction,
   countTransactions,
   eachTransaction,
   findTransaction,
   putTransaction,
-} from './transaction-image.js';
-import { readClaim, readPartitions, readTimeout, readTransactionalId } from './transaction-input.js';
+} from './transaction-image.ts';
+import { readClaim, readPartitions, readTimeout, readTransactionalId } from './transaction-input.ts';
 import {
   identityOf,
   isEnding,
@@ -32,9 +32,9 @@ import {
   type ProducerEpoch,
   type Transaction,
   type TransactionState,
-} from './transaction.js';
-import { ageAt } from '../ages.js';
-import type { Draft } from '../update.js';
+} from './transaction.ts';
+import { ageAt } from '../ages.ts';
+import type { Draft } from '../update.ts';
 
 export const TRANSACTION_HANDLERS: Readonly<Record<keyof TransactionOperationData, OperationHandler>> = {
   init_producer: initProducer,

@@ -1,9 +1,9 @@
 /** Reads and changes the transactions of an image, or of a batch on top of one. */
-import { compareCodeUnits } from '../code-units.js';
-import type { Image, ImageDraft, ReadableImage } from '../image.js';
-import { isDraft, transactionBucket } from '../image.js';
-import type { Transaction } from './transaction.js';
-import { frozen, update, type Draft } from '../update.js';
+import { compareCodeUnits } from '../code-units.ts';
+import type { Image, ImageDraft, ReadableImage } from '../image.ts';
+import { isDraft, transactionBucket } from '../image.ts';
+import type { Transaction } from './transaction.ts';
+import { frozen, update, type Draft } from '../update.ts';
 
 export function findTransaction(image: ReadableImage, transactionalId: string): Transaction | undefined {
   if (!isDraft(image)) return image.transactions[transactionBucket(transactionalId)]?.get(transactionalId);

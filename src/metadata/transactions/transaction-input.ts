@@ -1,15 +1,15 @@
 /** Reads the fields that operations, queries and stored records of transactions have in common. */
-import { has, NEWEST_RULES } from '../../base/versions/rules.js';
-import type { InputReader } from '../input-reader.js';
+import { has, NEWEST_RULES } from '../../base/versions/rules.ts';
+import type { InputReader } from '../input-reader.ts';
 import {
   MAX_PARTITIONS_PER_TOPIC,
   MAX_PARTITIONS_PER_TRANSACTION,
   MAX_PRODUCER_EPOCH,
   MAX_TRANSACTION_TIMEOUT_MS,
   MAX_TRANSACTIONAL_ID_LENGTH,
-} from '../limits.js';
-import { readTopicName } from '../topic-operations.js';
-import type { ProducerEpoch, TransactionPartition } from './transaction.js';
+} from '../limits.ts';
+import { readTopicName } from '../topic-operations.ts';
+import type { ProducerEpoch, TransactionPartition } from './transaction.ts';
 
 const TRANSACTIONAL_ID = new RegExp(`^[^\\0-\\x1f\\x7f-\\x9f]{1,${MAX_TRANSACTIONAL_ID_LENGTH}}$`, 'u');
 /** Since rules version 11, the limits are those of Kafka's protocol. */

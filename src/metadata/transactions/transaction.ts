@@ -2,7 +2,7 @@
  * The state of one transactional id as frozen data, like a record of Kafka's `__transaction_state`. A transactional
  * producer keeps one id across restarts, and gets a higher epoch each time, which fences its earlier instances.
  */
-import type { CommittedOffset } from '../groups/offsets.js';
+import type { CommittedOffset } from '../groups/offsets.ts';
 
 /**
  * Empty: the producer has begun no transaction yet. Prepare…: the outcome is decided, and the leaders of the partitions

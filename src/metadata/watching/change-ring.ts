@@ -4,7 +4,7 @@
  * numbers, which only grow. Old objects are expensive for the garbage collector, so only the item of each change is
  * kept.
  */
-import { assert } from '../../base/errors/assert.js';
+import { assert } from '../../base/errors/assert.ts';
 
 interface RingBounds {
   readonly maxChanges: number;

@@ -1,15 +1,15 @@
 /**
  * One subscription to the changes in a metadata store. Sends the kept changes after its index, several in one message.
  */
-import { must } from '../../base/errors/assert.js';
-import type { ErrorValue } from '../../base/errors/errors.js';
-import type { MetadataChange } from '../metadata-change.js';
-import { changeOf, sizeOfChange } from './kept-change.js';
-import { watchLimits } from './limits.js';
-import type { StoreToSubscriber } from './messages.js';
-import { RecordPacker } from './packed-records.js';
-import { packChanges } from './posted-changes.js';
-import type { Published, Subscribe, Subscriber } from './subscriber.js';
+import { must } from '../../base/errors/assert.ts';
+import type { ErrorValue } from '../../base/errors/errors.ts';
+import type { MetadataChange } from '../metadata-change.ts';
+import { changeOf, sizeOfChange } from './kept-change.ts';
+import { watchLimits } from './limits.ts';
+import type { StoreToSubscriber } from './messages.ts';
+import { RecordPacker } from './packed-records.ts';
+import { packChanges } from './posted-changes.ts';
+import type { Published, Subscribe, Subscriber } from './subscriber.ts';
 
 export class ChangeSubscriber implements Subscriber {
   credit: number;

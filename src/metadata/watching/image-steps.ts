@@ -2,11 +2,11 @@
  * The steps that turn a view's image into a later one. Each contains a record in its final form, and not the changes in
  * between. They cover a whole image, or only the records that were changed.
  */
-import type { Image, TopicRecord } from '../image.js';
-import { findBroker, findPartition, findTopic, listPartitionsOf } from '../image.js';
-import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.js';
-import type { ResourceSettings } from '../model.js';
-import type { TouchedRecords } from './touched-records.js';
+import type { Image, TopicRecord } from '../image.ts';
+import { findBroker, findPartition, findTopic, listPartitionsOf } from '../image.ts';
+import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.ts';
+import type { ResourceSettings } from '../model.ts';
+import type { TouchedRecords } from './touched-records.ts';
 
 export type ImageStep =
   | { readonly kind: 'broker'; readonly info: Readonly<BrokerInfo> }

@@ -2,15 +2,15 @@
  * One subscription to the image in a metadata store. Sends the steps from the view's image to the current one. While it
  * has no credit, changes are combined. If too few changes are kept to compute the steps, it sends the whole image.
  */
-import { must } from '../../base/errors/assert.js';
-import type { MetadataChange } from '../metadata-change.js';
-import { stepsToImage, stepsToTouched } from './image-steps.js';
-import { changeOf } from './kept-change.js';
-import type { StoreToSubscriber } from './messages.js';
-import { RecordPacker } from './packed-records.js';
-import { packSteps } from './posted-image.js';
-import type { Published, Subscribe, Subscriber } from './subscriber.js';
-import { TouchedRecords } from './touched-records.js';
+import { must } from '../../base/errors/assert.ts';
+import type { MetadataChange } from '../metadata-change.ts';
+import { stepsToImage, stepsToTouched } from './image-steps.ts';
+import { changeOf } from './kept-change.ts';
+import type { StoreToSubscriber } from './messages.ts';
+import { RecordPacker } from './packed-records.ts';
+import { packSteps } from './posted-image.ts';
+import type { Published, Subscribe, Subscriber } from './subscriber.ts';
+import { TouchedRecords } from './touched-records.ts';
 
 /**
  * An unchanged image is resent after this many entries, so that the view's index stays within every store's retained

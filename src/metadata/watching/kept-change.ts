@@ -2,9 +2,9 @@
  * A change as a metadata store keeps it for subscribers: a single record, or a list if there are several. Most have one
  * record, and a list around each would double the memory.
  */
-import { must } from '../../base/errors/assert.js';
-import type { RecordChange } from '../image.js';
-import { MetadataChange } from '../metadata-change.js';
+import { must } from '../../base/errors/assert.ts';
+import type { RecordChange } from '../image.ts';
+import { MetadataChange } from '../metadata-change.ts';
 
 /** Long settings, such as the marks of `cluster.age()`, count as several records, since they take as much memory. */
 const CHARACTERS_PER_RECORD = 32;

@@ -1,6 +1,6 @@
 /** The messages between a metadata store and its watchers and views. All of them survive structured clone. */
-import type { ErrorValue } from '../../base/errors/errors.js';
-import type { PackedRecords } from './packed-records.js';
+import type { ErrorValue } from '../../base/errors/errors.ts';
+import type { PackedRecords } from './packed-records.ts';
 
 export type SubscriberToStore =
   /**

@@ -3,8 +3,8 @@
  * string only once. Partitions, which most changes concern, consist only of numbers. Cloning records as objects or
  * arrays takes several times as long on both sides. Rare records are sent unpacked.
  */
-import { assert, must } from '../../base/errors/assert.js';
-import type { PartitionInfo } from '../model.js';
+import { assert, must } from '../../base/errors/assert.ts';
+import type { PartitionInfo } from '../model.ts';
 
 export interface PackedRecords {
   readonly numbers: Float64Array;

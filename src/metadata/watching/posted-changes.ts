@@ -2,12 +2,12 @@
  * Changes on their way to the host, with the old and the new form of each record. Any kind of record can be watched,
  * and partitions cost least. The received records are frozen, since all watches share them.
  */
-import type { Replaced } from '../image.js';
-import type { MetadataChange, MetadataEvent } from '../metadata-change.js';
-import { eventsOf, partitionEvent } from '../metadata-change.js';
-import type { PartitionInfo } from '../model.js';
-import type { PackedRecords, RecordPacker } from './packed-records.js';
-import { RecordReader } from './packed-records.js';
+import type { Replaced } from '../image.ts';
+import type { MetadataChange, MetadataEvent } from '../metadata-change.ts';
+import { eventsOf, partitionEvent } from '../metadata-change.ts';
+import type { PartitionInfo } from '../model.ts';
+import type { PackedRecords, RecordPacker } from './packed-records.ts';
+import { RecordReader } from './packed-records.ts';
 
 /** The changes at one log index, as watchers see them. */
 export interface WatchedChange {

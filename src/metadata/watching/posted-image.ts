@@ -1,10 +1,10 @@
 /** Steps of an image on their way to the host, in small slices, so that writes can be applied in between. */
-import type { BrokerInfo, TopicInfo } from '../model.js';
-import type { ResourceSettings } from '../model.js';
-import type { ImageStep } from './image-steps.js';
-import { watchLimits } from './limits.js';
-import type { PackedRecords, RecordForm, RecordPacker } from './packed-records.js';
-import { RecordReader } from './packed-records.js';
+import type { BrokerInfo, TopicInfo } from '../model.ts';
+import type { ResourceSettings } from '../model.ts';
+import type { ImageStep } from './image-steps.ts';
+import { watchLimits } from './limits.ts';
+import type { PackedRecords, RecordForm, RecordPacker } from './packed-records.ts';
+import { RecordReader } from './packed-records.ts';
 
 /** The cost, in steps, of a unit of work that yields no step. */
 const STEPS_PER_PART = 4;

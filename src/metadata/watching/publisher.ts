@@ -2,15 +2,15 @@
  * Sends a metadata store's changes and images to subscribers, and keeps recent changes for them. Pure: messages leave
  * through a function, within the credit of each subscription.
  */
-import type { Image } from '../image.js';
-import type { MetadataMachine } from '../metadata-state-machine.js';
-import { ChangeRing } from './change-ring.js';
-import { ChangeSubscriber } from './change-subscriber.js';
-import { ImageSubscriber } from './image-subscriber.js';
-import { keepChange, sizeOfChange, type KeptChange } from './kept-change.js';
-import { watchLimits } from './limits.js';
-import type { StoreToSubscriber, SubscriberToStore } from './messages.js';
-import type { Published, Subscriber } from './subscriber.js';
+import type { Image } from '../image.ts';
+import type { MetadataMachine } from '../metadata-state-machine.ts';
+import { ChangeRing } from './change-ring.ts';
+import { ChangeSubscriber } from './change-subscriber.ts';
+import { ImageSubscriber } from './image-subscriber.ts';
+import { keepChange, sizeOfChange, type KeptChange } from './kept-change.ts';
+import { watchLimits } from './limits.ts';
+import type { StoreToSubscriber, SubscriberToStore } from './messages.ts';
+import type { Published, Subscriber } from './subscriber.ts';
 
 /** Sends a message to one thread, and identifies that thread. */
 type Post = (message: StoreToSubscriber) => void;

@@ -1,10 +1,10 @@
 /** One subscription in a metadata store, and the data it reads from. Types only, used by `publisher.ts`. */
-import type { ErrorValue } from '../../base/errors/errors.js';
-import type { Image } from '../image.js';
-import type { MetadataChange } from '../metadata-change.js';
-import type { ChangeRing } from './change-ring.js';
-import type { KeptChange } from './kept-change.js';
-import type { StoreToSubscriber, SubscriberToStore } from './messages.js';
+import type { ErrorValue } from '../../base/errors/errors.ts';
+import type { Image } from '../image.ts';
+import type { MetadataChange } from '../metadata-change.ts';
+import type { ChangeRing } from './change-ring.ts';
+import type { KeptChange } from './kept-change.ts';
+import type { StoreToSubscriber, SubscriberToStore } from './messages.ts';
 
 export type Subscribe = Extract<SubscriberToStore, { readonly kind: 'subscription:subscribe' }>;
 

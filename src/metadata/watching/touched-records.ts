@@ -2,10 +2,10 @@
  * The records that have changed since a view was last updated. Each is sent only once, in its current form, so a slow
  * view is never behind by more than the number of records. Views do not contain groups.
  */
-import { must } from '../../base/errors/assert.js';
-import type { RecordChange, Replaced } from '../image.js';
-import type { MetadataChange } from '../metadata-change.js';
-import { settingsKey, type ResourceSettings } from '../model.js';
+import { must } from '../../base/errors/assert.ts';
+import type { RecordChange, Replaced } from '../image.ts';
+import type { MetadataChange } from '../metadata-change.ts';
+import { settingsKey, type ResourceSettings } from '../model.ts';
 
 interface TouchedTopic {
   /** The topic may be a new one of the same name, so nothing known about it is valid. */

@@ -2,15 +2,15 @@
  * Builds the next image of a view from the previous one and the received steps. A record that is equal to the one it
  * replaces stays the same object, and an unchanged image stays the same image.
  */
-import { must } from '../../base/errors/assert.js';
-import { withChanges } from '../buckets.js';
-import type { Chunk } from '../image.js';
-import { PARTITIONS_PER_CHUNK, topicBucket, TopicRecord } from '../image.js';
+import { must } from '../../base/errors/assert.ts';
+import { withChanges } from '../buckets.ts';
+import type { Chunk } from '../image.ts';
+import { PARTITIONS_PER_CHUNK, topicBucket, TopicRecord } from '../image.ts';
 
-import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.js';
-import { settingsKey, type ResourceSettings } from '../model.js';
-import type { ImageStep } from './image-steps.js';
-import { ViewImage } from './view-image.js';
+import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.ts';
+import { settingsKey, type ResourceSettings } from '../model.ts';
+import type { ImageStep } from './image-steps.ts';
+import { ViewImage } from './view-image.ts';
 
 export class ViewDraft {
   readonly #base: ViewImage;

@@ -3,11 +3,11 @@
  * containers of `image.ts`. A record that did not change is the same object in the next image, and everything returned
  * is frozen. `view-draft.ts` creates images.
  */
-import { compareCodeUnits } from '../code-units.js';
-import type { Image, TopicRecord } from '../image.js';
-import { emptyImage, findPartition, listPartitionsOf, topicBucket } from '../image.js';
-import type { ResourceSettings } from '../model.js';
-import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.js';
+import { compareCodeUnits } from '../code-units.ts';
+import type { Image, TopicRecord } from '../image.ts';
+import { emptyImage, findPartition, listPartitionsOf, topicBucket } from '../image.ts';
+import type { ResourceSettings } from '../model.ts';
+import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.ts';
 
 type Records<Info> = readonly Readonly<Info>[];
 

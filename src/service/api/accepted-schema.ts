@@ -4,8 +4,8 @@
  * output schema says that.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { StandardSchema } from '../../definitions/definition.js';
-import { jsonSchemaOf, reachableFrom, subschemasOf, type JsonSchema } from '../../definitions/calls/json-schemas.js';
+import type { StandardSchema } from '../../definitions/definition.ts';
+import { jsonSchemaOf, reachableFrom, subschemasOf, type JsonSchema } from '../../definitions/calls/json-schemas.ts';
 
 const SAME_VALUE = /^(allOf|anyOf|oneOf|\$ref)/;
 

@@ -3,11 +3,11 @@
  * references to whole components, so every schema that is referred to becomes one.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { StandardSchema } from '../../definitions/definition.js';
-import { isOptional } from '../../definitions/calls/arguments.js';
-import { lenientJsonSchemaOf, reachableFrom, resolve, type JsonSchema } from '../../definitions/calls/json-schemas.js';
-import { acceptsUndefined } from '../../definitions/calls/results.js';
-import { acceptedSchema } from './accepted-schema.js';
+import type { StandardSchema } from '../../definitions/definition.ts';
+import { isOptional } from '../../definitions/calls/arguments.ts';
+import { lenientJsonSchemaOf, reachableFrom, resolve, type JsonSchema } from '../../definitions/calls/json-schemas.ts';
+import { acceptsUndefined } from '../../definitions/calls/results.ts';
+import { acceptedSchema } from './accepted-schema.ts';
 
 type Declared = Readonly<Record<string, StandardSchema>>;
 

@@ -1,15 +1,15 @@
 /** Describes the table of operations in OpenAPI 3.1. */
-import { must } from '../../base/errors/assert.js';
-import { declaredFor, labelOf, type DeclaredArguments } from '../../base/text/call-arguments.js';
-import { schemasOf } from '../../definitions/calls/arguments.js';
-import { callNamesOf } from '../../definitions/calls/methods.js';
-import { resultSchemaOf } from '../../definitions/calls/results.js';
-import type { StateMachineDefinition } from '../../definitions/definition.js';
-import type { ErrorBody } from '../requests/error-response.js';
-import { findMovedArguments } from '../requests/named-arguments.js';
-import { describeArguments } from '../results/declared-arguments.js';
-import { ArgumentSchemas } from './argument-schemas.js';
-import { OPERATIONS, parametersOf, SUBJECTS, type Operation } from './operations.js';
+import { must } from '../../base/errors/assert.ts';
+import { declaredFor, labelOf, type DeclaredArguments } from '../../base/text/call-arguments.ts';
+import { schemasOf } from '../../definitions/calls/arguments.ts';
+import { callNamesOf } from '../../definitions/calls/methods.ts';
+import { resultSchemaOf } from '../../definitions/calls/results.ts';
+import type { StateMachineDefinition } from '../../definitions/definition.ts';
+import type { ErrorBody } from '../requests/error-response.ts';
+import { findMovedArguments } from '../requests/named-arguments.ts';
+import { describeArguments } from '../results/declared-arguments.ts';
+import { ArgumentSchemas } from './argument-schemas.ts';
+import { OPERATIONS, parametersOf, SUBJECTS, type Operation } from './operations.ts';
 import {
   boolean,
   requestId,
@@ -22,7 +22,7 @@ import {
   type Fields,
   type RecordShape,
   type Shape,
-} from './shape.js';
+} from './shape.ts';
 
 const FAILURE = record<ErrorBody>('Failure', {
   error: record<ErrorBody['error']>('Error', { code: string, message: string, retryable: boolean, details: object }),

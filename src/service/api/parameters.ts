@@ -2,10 +2,10 @@
  * Refuses query parameters, body fields and headers that a route does not take, before the route does anything: if a
  * `dryRun` were ignored, the request would make the change that it should only check.
  */
-import { refuseUnknown } from '../../base/input/known-names.js';
-import { OPERATIONS } from './operations.js';
-import { invalid, Refusal } from '../requests/error-response.js';
-import type { Context, Route } from '../requests/route-table.js';
+import { refuseUnknown } from '../../base/input/known-names.ts';
+import { OPERATIONS } from './operations.ts';
+import { invalid, Refusal } from '../requests/error-response.ts';
+import type { Context, Route } from '../requests/route-table.ts';
 
 type Named = Pick<Route, 'method' | 'path'>;
 

@@ -1,5 +1,5 @@
 /** The forms of values in requests and responses. They become JSON Schema, and types in each launcher's language. */
-import { clientLimits } from '../../consensus/client/limits.js';
+import { clientLimits } from '../../consensus/client/limits.ts';
 
 interface Marks {
   /** The field may be absent. */

@@ -3,8 +3,8 @@
  * which wait for a change, and calls which continue without their callers.
  */
 import type { IncomingMessage } from 'node:http';
-import { Refusal } from '../requests/error-response.js';
-import type { App } from './web.js';
+import { Refusal } from '../requests/error-response.ts';
+import type { App } from './web.ts';
 
 /** A route holds several copies of a body, and all of them must fit into a heap of 256 MB. */
 const BUDGET_BYTES = 24 * 2 ** 20;

@@ -1,7 +1,7 @@
 /** Tells a route that its caller has closed the connection. */
 import { setMaxListeners } from 'node:events';
 import type { Socket } from 'node:net';
-import type { Context } from './web.js';
+import type { Context } from './web.ts';
 
 const signals = new WeakMap<Socket, AbortSignal>();
 

@@ -1,9 +1,9 @@
 /** Takes the body of a request from its connection. */
 import type { IncomingMessage } from 'node:http';
-import { checkLength, maxBodyBytes, parseBody } from '../requests/body.js';
-import type { ServiceLimits } from '../limits.js';
-import { chargeChunk } from './body-budget.js';
-import type { Context } from './web.js';
+import { checkLength, maxBodyBytes, parseBody } from '../requests/body.ts';
+import type { ServiceLimits } from '../limits.ts';
+import { chargeChunk } from './body-budget.ts';
+import type { Context } from './web.ts';
 
 /** Decides by the headers, since the length of a chunked body is unknown. */
 export function hasBody({ headers }: IncomingMessage): boolean {

@@ -6,9 +6,9 @@
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
-import { setImmediate } from '../../base/time/real-time.js';
-import type { ServiceLimits } from '../limits.js';
-import type { Context } from './web.js';
+import { setImmediate } from '../../base/time/real-time.ts';
+import type { ServiceLimits } from '../limits.ts';
+import type { Context } from './web.ts';
 
 /** A piece ends with the record that takes it to this length. */
 const PIECE_LENGTH = 256 * 1024;

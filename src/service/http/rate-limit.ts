@@ -1,6 +1,6 @@
 /** Limits the requests of each client address with a token bucket. */
-import { setNewest } from '../../base/collections/recent-map.js';
-import type { ServiceLimits } from '../limits.js';
+import { setNewest } from '../../base/collections/recent-map.ts';
+import type { ServiceLimits } from '../limits.ts';
 
 interface Bucket {
   requests: number;

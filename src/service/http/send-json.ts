@@ -1,9 +1,9 @@
 /** Writes JSON straight to Node's response. A web `Response` with its stream would cost more than a whole query. */
 import type { ServerResponse } from 'node:http';
-import { clearTimeout, setTimeout } from '../../base/time/real-time.js';
-import type { ServiceLimits } from '../limits.js';
-import { ENCODED, type Encoded } from '../requests/route-table.js';
-import { hasBody } from './http-body.js';
+import { clearTimeout, setTimeout } from '../../base/time/real-time.ts';
+import type { ServiceLimits } from '../limits.ts';
+import { ENCODED, type Encoded } from '../requests/route-table.ts';
+import { hasBody } from './http-body.ts';
 
 /** Does nothing if a response has begun. */
 export function sendJson(outgoing: ServerResponse, status: number, value: object, { lingerMs }: ServiceLimits): void {

@@ -9,14 +9,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
-import { ClusterError } from '../../base/errors/errors.js';
-import { causeOf } from '../../base/errors/system-errors.js';
-import { removeAll } from '../../base/platform/files.js';
-import { makeTemporaryFolder } from '../../base/platform/temporary-folder.js';
-import type { CommonParts } from '../parts.js';
-import { waitOf } from '../requests/body.js';
-import { Refusal } from '../requests/error-response.js';
-import type { App } from './web.js';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { causeOf } from '../../base/errors/system-errors.ts';
+import { removeAll } from '../../base/platform/files.ts';
+import { makeTemporaryFolder } from '../../base/platform/temporary-folder.ts';
+import type { CommonParts } from '../parts.ts';
+import { waitOf } from '../requests/body.ts';
+import { Refusal } from '../requests/error-response.ts';
+import type { App } from './web.ts';
 
 const ON_ETCD =
   'This process keeps its log in etcd. To back that up while it runs, use conclave migrate --from etcd ' +

@@ -1,9 +1,9 @@
 /** Splits a baseline into parts that can change separately, so that a change can be carried to another baseline. */
-import type { BaselineContent } from '../../cluster/kafka/isolation/isolation-state.js';
-import type { MetadataBaseline } from '../../metadata/baseline.js';
-import type { ResourceSettings } from '../../metadata/model.js';
-import { fullSubject } from '../../kafka/registry/contexts.js';
-import type { Change } from '../../kafka/registry/records.js';
+import type { BaselineContent } from '../../cluster/kafka/isolation/isolation-state.ts';
+import type { MetadataBaseline } from '../../metadata/baseline.ts';
+import type { ResourceSettings } from '../../metadata/model.ts';
+import { fullSubject } from '../../kafka/registry/contexts.ts';
+import type { Change } from '../../kafka/registry/records.ts';
 
 type Topic = MetadataBaseline['topics'][number];
 

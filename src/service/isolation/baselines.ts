@@ -2,18 +2,18 @@
  * How launchers change the baseline of a served cluster. A set-up adds its changes, and a scope around a class, a
  * module or a fixture reverts them when it ends.
  */
-import { uncounted } from '../../consensus/client/uncounted.js';
-import type { FaultInForce } from '../../cluster/kafka/faults/faults-in-force.js';
-import { contentOf, makeBaseline } from '../../cluster/kafka/isolation/baseline.js';
-import { clusterInternals } from '../../cluster/internals.js';
-import { kafkaInternals } from '../../cluster/kafka/internals.js';
-import type { Baseline, Cluster, MetadataStore } from '../../index.js';
-import { changesOf, differences, joinParts, partsOf, takingOver, topicOf, type Parts } from './baseline-parts.js';
-import { invalid, Refusal } from '../requests/error-response.js';
-import { serviceLimits } from '../limits.js';
-import { readRegistrations, restoreRegistrations, withChanges, type Registrations } from './registered-brokers.js';
-import { SetUpFaults } from './set-up-faults.js';
-import { SetUpMessages, type MessageCounts } from './set-up-messages.js';
+import { uncounted } from '../../consensus/client/uncounted.ts';
+import type { FaultInForce } from '../../cluster/kafka/faults/faults-in-force.ts';
+import { contentOf, makeBaseline } from '../../cluster/kafka/isolation/baseline.ts';
+import { clusterInternals } from '../../cluster/internals.ts';
+import { kafkaInternals } from '../../cluster/kafka/internals.ts';
+import type { Baseline, Cluster, MetadataStore } from '../../index.ts';
+import { changesOf, differences, joinParts, partsOf, takingOver, topicOf, type Parts } from './baseline-parts.ts';
+import { invalid, Refusal } from '../requests/error-response.ts';
+import { serviceLimits } from '../limits.ts';
+import { readRegistrations, restoreRegistrations, withChanges, type Registrations } from './registered-brokers.ts';
+import { SetUpFaults } from './set-up-faults.ts';
+import { SetUpMessages, type MessageCounts } from './set-up-messages.ts';
 
 /** This topic belongs to the registry, and to no scope. */
 export const SCHEMAS_TOPIC = '_schemas';

@@ -1,8 +1,8 @@
 /** Faults never become part of a baseline. This records those of set-ups, so that they do not end in silence. */
-import { listFaults, type FaultInForce } from '../../cluster/kafka/faults/faults-in-force.js';
-import type { Cluster } from '../../index.js';
-import { printable } from '../../base/text/printable.js';
-import { withPartitionAsOne } from '../results/network-partition.js';
+import { listFaults, type FaultInForce } from '../../cluster/kafka/faults/faults-in-force.ts';
+import type { Cluster } from '../../index.ts';
+import { printable } from '../../base/text/printable.ts';
+import { withPartitionAsOne } from '../results/network-partition.ts';
 
 const MAX_NAMED = 4;
 

@@ -2,7 +2,7 @@
  * Messages never become part of a baseline. This records the topics to which a set-up wrote, so that a failed test's
  * report can say that those messages are gone.
  */
-import type { Cluster } from '../../index.js';
+import type { Cluster } from '../../index.ts';
 
 /** The limit of one `countMessages()` call. */
 const MAX_TOPICS = 1_000;

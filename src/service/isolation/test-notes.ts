@@ -1,7 +1,7 @@
 /** What a launcher tells its user about the step between two tests. Advice is given once for a cluster. */
-import type { ClientInfo, Cluster } from '../../index.js';
-import { printable } from '../../base/text/printable.js';
-import { NODE_EACH_TEST_HOOK } from './set-up-faults.js';
+import type { ClientInfo, Cluster } from '../../index.ts';
+import { printable } from '../../base/text/printable.ts';
+import { NODE_EACH_TEST_HOOK } from './set-up-faults.ts';
 
 interface BrokenClientKind {
   is(client: ClientInfo): boolean;

@@ -1,5 +1,5 @@
 /** Remembers a served cluster's defaults for `clear()` and `waitForIdle()`, since a cluster does not expose them. */
-import type { Cluster, TestOptions } from '../../index.js';
+import type { Cluster, TestOptions } from '../../index.ts';
 
 const known = new WeakMap<Cluster, TestOptions>();
 

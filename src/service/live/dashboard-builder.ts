@@ -10,24 +10,24 @@ import type {
   HistogramCounts,
   NodeMetrics,
   NodeStatus,
-} from '../../index.js';
-import { faultsInForce } from '../results/faults-in-force.js';
-import { partitionIn, withPartitionAsOne } from '../results/network-partition.js';
-import { latencyBetween } from './latency.js';
-import type { ServiceLimits } from '../limits.js';
+} from '../../index.ts';
+import { faultsInForce } from '../results/faults-in-force.ts';
+import { partitionIn, withPartitionAsOne } from '../results/network-partition.ts';
+import { latencyBetween } from './latency.ts';
+import type { ServiceLimits } from '../limits.ts';
 import type {
   DashboardBroker,
   DashboardClient,
   DashboardLink,
   DashboardNode,
   DashboardState,
-} from './dashboard-state.js';
-import { adviseOnDivergence } from '../../consensus/state-machine/result-difference.js';
-import { summarizeDivergence } from '../../cluster/status.js';
-import { isEtcd } from '../../etcd/is-etcd.js';
-import type { Served, ServedStatus } from '../served.js';
-import { clusterInternals } from '../../cluster/internals.js';
-import { kafkaInternals } from '../../cluster/kafka/internals.js';
+} from './dashboard-state.ts';
+import { adviseOnDivergence } from '../../consensus/state-machine/result-difference.ts';
+import { summarizeDivergence } from '../../cluster/status.ts';
+import { isEtcd } from '../../etcd/is-etcd.ts';
+import type { Served, ServedStatus } from '../served.ts';
+import { clusterInternals } from '../../cluster/internals.ts';
+import { kafkaInternals } from '../../cluster/kafka/internals.ts';
 
 interface Sources {
   readonly served: Served;

@@ -3,7 +3,7 @@
  * grow, from which the page computes rates. Its size depends only on the number of nodes and running brokers. Types
  * only.
  */
-import type { FaultInForce } from '../../cluster/kafka/faults/faults-in-force.js';
+import type { FaultInForce } from '../../cluster/kafka/faults/faults-in-force.ts';
 import type {
   BrokerCounts,
   BrokerMetrics,
@@ -13,7 +13,7 @@ import type {
   LinkStatus,
   MetadataHealth,
   NodeStatus,
-} from '../../index.js';
+} from '../../index.ts';
 
 export interface FaultSummary {
   readonly total: number;

@@ -1,6 +1,6 @@
 /** Quantiles of the values that were recorded between two snapshots of a histogram. */
-import type { HistogramCounts } from '../../index.js';
-import type { DashboardLatency } from './dashboard-state.js';
+import type { HistogramCounts } from '../../index.ts';
+import type { DashboardLatency } from './dashboard-state.ts';
 
 /** Null: no values were counted. */
 export function latencyBetween(earlier: HistogramCounts | null, later: HistogramCounts): DashboardLatency | null {

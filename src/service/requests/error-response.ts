@@ -3,7 +3,7 @@
  * without details.
  */
 import type { ContentfulStatusCode } from 'hono/utils/http-status';
-import { ClusterError, type ErrorCode } from '../../index.js';
+import { ClusterError, type ErrorCode } from '../../index.ts';
 
 type RefusalCode =
   | 'InvalidArgument'

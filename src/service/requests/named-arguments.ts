@@ -1,9 +1,9 @@
 /** Puts arguments that were passed by name in their declared order, so that the log holds only positions. */
-import { unknownName } from '../../base/input/known-names.js';
-import { EARLIER_ATTEMPT, schemasOf, withoutSkippedEnd } from '../../definitions/calls/arguments.js';
-import { callNamesOf, versionsOf } from '../../definitions/calls/methods.js';
-import type { StateMachineDefinition } from '../../definitions/definition.js';
-import { Refusal } from './error-response.js';
+import { unknownName } from '../../base/input/known-names.ts';
+import { EARLIER_ATTEMPT, schemasOf, withoutSkippedEnd } from '../../definitions/calls/arguments.ts';
+import { callNamesOf, versionsOf } from '../../definitions/calls/methods.ts';
+import type { StateMachineDefinition } from '../../definitions/definition.ts';
+import { Refusal } from './error-response.ts';
 
 export interface NamedCall {
   readonly name: string;

@@ -1,5 +1,5 @@
 /** Marks a response whose list is incomplete. Released responses are bare arrays, so headers carry this. */
-import type { Context } from './route-table.js';
+import type { Context } from './route-table.ts';
 
 /** The longest link, since clients refuse a response whose headers exceed about 16 KiB. */
 const MAX_LINK_LENGTH = 12_000;

@@ -1,6 +1,6 @@
 /** The form of an error for callers other than operators, who must not see a crash's text or the server's paths. */
-import { isObject } from '../../base/input/objects.js';
-import { errorBody, type ErrorBody } from './error-response.js';
+import { isObject } from '../../base/input/objects.ts';
+import { errorBody, type ErrorBody } from './error-response.ts';
 
 /** The details that a caller needs for a retry. Others may quote the cause. */
 const PUBLIC_DETAILS = ['requestId', 'reason', 'permanent'];

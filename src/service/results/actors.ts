@@ -1,5 +1,5 @@
 /** The table of actors: every thread with its busy share and its heap, from two readings of the threads' counters. */
-import type { ClusterMetrics, ThreadUsage } from '../../index.js';
+import type { ClusterMetrics, ThreadUsage } from '../../index.ts';
 
 export interface ActorRow {
   readonly kind: 'host' | 'node' | 'store' | 'link' | 'broker';

@@ -1,5 +1,5 @@
 /** The brokers that run in this process: whether there are any, and what they add to the record of a broker. */
-import { ClusterError, type BrokerCounts, type BrokerInfo, type BrokerMetrics, type Cluster } from '../../index.js';
+import { ClusterError, type BrokerCounts, type BrokerInfo, type BrokerMetrics, type Cluster } from '../../index.ts';
 
 export interface DescribedBroker extends BrokerInfo {
   /** `record`: the broker exists only in the metadata, so no Kafka client can connect to it. */

@@ -1,9 +1,9 @@
 /** Counts and times the calls that arrive over HTTP, by name and outcome. */
-import { familyLines } from '../../cluster/metrics/prometheus.js';
-import { must } from '../../base/errors/assert.js';
-import { Histogram } from '../../consensus/metrics/histogram.js';
-import { callNamesOf, versionsOf } from '../../definitions/calls/methods.js';
-import type { StateMachineDefinition } from '../../definitions/definition.js';
+import { familyLines } from '../../cluster/metrics/prometheus.ts';
+import { must } from '../../base/errors/assert.ts';
+import { Histogram } from '../../consensus/metrics/histogram.ts';
+import { callNamesOf, versionsOf } from '../../definitions/calls/methods.ts';
+import type { StateMachineDefinition } from '../../definitions/definition.ts';
 
 /** Callers choose unknown names, so a label for each would grow without a limit. */
 const UNKNOWN = '(unknown)';

@@ -1,9 +1,9 @@
 /** The `args` of a definition as plain data, for the command, the console and the OpenAPI document. */
-import { isObject } from '../../base/input/objects.js';
-import { jsonTypeOf, type DeclaredArgument, type DeclaredArguments } from '../../base/text/call-arguments.js';
-import { isOptional } from '../../definitions/calls/arguments.js';
-import type { ArgumentOptions, StandardSchema } from '../../definitions/definition.js';
-import { jsonSchemaOf, resolve, type JsonSchema } from '../../definitions/calls/json-schemas.js';
+import { isObject } from '../../base/input/objects.ts';
+import { jsonTypeOf, type DeclaredArgument, type DeclaredArguments } from '../../base/text/call-arguments.ts';
+import { isOptional } from '../../definitions/calls/arguments.ts';
+import type { ArgumentOptions, StandardSchema } from '../../definitions/definition.ts';
+import { jsonSchemaOf, resolve, type JsonSchema } from '../../definitions/calls/json-schemas.ts';
 
 /** Empty for a definition without `args`. */
 export function describeArguments({ args }: ArgumentOptions = {}): { args?: DeclaredArguments } {

@@ -1,6 +1,6 @@
 /** Recognizes a network partition in the cuts of the links, however they were made. */
-import { hasFaultsBesideCuts, type FaultInForce } from '../../cluster/kafka/faults/faults-in-force.js';
-import type { ClusterMetrics } from '../../index.js';
+import { hasFaultsBesideCuts, type FaultInForce } from '../../cluster/kafka/faults/faults-in-force.ts';
+import type { ClusterMetrics } from '../../index.ts';
 
 /** The groups of nodes between which every link is cut in both directions. Null if there is only one. */
 export function partitionIn({ nodes, links }: ClusterMetrics): number[][] | null {

@@ -1,7 +1,7 @@
 /** Messages as the service returns them. Long ones are truncated, which bounds the size of a response. */
 import { isUtf8 } from 'node:buffer';
-import { decodedJson } from '../../base/text/exact-json.js';
-import type { TopicMessage, UsedSchema } from '../../index.js';
+import { decodedJson } from '../../base/text/exact-json.ts';
+import type { TopicMessage, UsedSchema } from '../../index.ts';
 
 export interface ServedDecoded {
   readonly schemaId: number;

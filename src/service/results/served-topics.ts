@@ -1,5 +1,5 @@
 /** What the service adds to the record of a topic, which has only the topic's own settings. */
-import { effectiveSettingsOf, type EffectiveSetting, type TopicDefaults, type TopicInfo } from '../../index.js';
+import { effectiveSettingsOf, type EffectiveSetting, type TopicDefaults, type TopicInfo } from '../../index.ts';
 
 export interface ServedTopic extends TopicInfo {
   /** The settings that the topic or the brokers set. All others have Kafka's defaults. */

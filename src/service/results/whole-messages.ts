@@ -1,6 +1,6 @@
 /** Messages in the form in which launchers read them: never cut, and with the bytes of every part beside its text. */
-import { decodedJson } from '../../base/text/exact-json.js';
-import type { TopicMessage } from '../../index.js';
+import { decodedJson } from '../../base/text/exact-json.ts';
+import type { TopicMessage } from '../../index.ts';
 
 /** The raw fields are in Base64. */
 export interface WholeMessage extends Pick<TopicMessage, 'partition' | 'offset' | 'timestamp' | 'key' | 'value'> {

@@ -1,9 +1,9 @@
 /** The routes that set a partition's leader, replicas and in-sync replicas, as brokers and their controller would. */
-import { applyLeaderMove, type LeaderMove } from '../../cluster/kafka/faults/move-leader.js';
-import type { Parts } from '../parts.js';
-import { readInteger, waitOf } from '../requests/body.js';
-import { Refusal } from '../requests/error-response.js';
-import type { Context, RouteTable } from '../requests/route-table.js';
+import { applyLeaderMove, type LeaderMove } from '../../cluster/kafka/faults/move-leader.ts';
+import type { Parts } from '../parts.ts';
+import { readInteger, waitOf } from '../requests/body.ts';
+import { Refusal } from '../requests/error-response.ts';
+import type { Context, RouteTable } from '../requests/route-table.ts';
 
 const PARTITION = '/v1/topics/:name/partitions/:partition';
 

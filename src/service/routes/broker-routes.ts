@@ -1,12 +1,12 @@
 /** The routes of brokers: their records, and the actions on those that run. */
-import { ClusterError, type BrokerInfo, type MetadataStore, type NewBroker, type Wait } from '../../index.js';
-import { refusePrecondition } from '../api/parameters.js';
-import { readInteger, waitOf } from '../requests/body.js';
-import { describeBroker } from '../results/brokers.js';
-import type { Parts } from '../parts.js';
-import type { RouteTable } from '../requests/route-table.js';
-import { memberActions } from './member-routes.js';
-import { Refusal } from '../requests/error-response.js';
+import { ClusterError, type BrokerInfo, type MetadataStore, type NewBroker, type Wait } from '../../index.ts';
+import { refusePrecondition } from '../api/parameters.ts';
+import { readInteger, waitOf } from '../requests/body.ts';
+import { describeBroker } from '../results/brokers.ts';
+import type { Parts } from '../parts.ts';
+import type { RouteTable } from '../requests/route-table.ts';
+import { memberActions } from './member-routes.ts';
+import { Refusal } from '../requests/error-response.ts';
 
 const BROKER_ID = 'The broker id';
 

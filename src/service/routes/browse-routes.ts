@@ -1,10 +1,10 @@
 /** Pages of brokers, topics, partitions and groups, as the responding node has applied them. Works without a leader. */
-import type { BrowsedTopic, BrowsePage, ConsumerGroup, GroupListing } from '../../index.js';
-import { readFlag, readInteger } from '../requests/body.js';
-import { invalid } from '../requests/error-response.js';
-import type { Parts } from '../parts.js';
-import type { Context, RouteTable } from '../requests/route-table.js';
-import { withDeletedLag, type DeletedLag } from '../results/deleted-lag.js';
+import type { BrowsedTopic, BrowsePage, ConsumerGroup, GroupListing } from '../../index.ts';
+import { readFlag, readInteger } from '../requests/body.ts';
+import { invalid } from '../requests/error-response.ts';
+import type { Parts } from '../parts.ts';
+import type { Context, RouteTable } from '../requests/route-table.ts';
+import { withDeletedLag, type DeletedLag } from '../results/deleted-lag.ts';
 
 /** `index`: the page shows the metadata up to this entry of the log. */
 export type ServedPage<Row> = BrowsePage<Row> & { index: number };

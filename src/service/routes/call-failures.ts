@@ -1,13 +1,13 @@
 /** Explains a failed call: to its caller in the response, and to the operator if it looks like a bug in the handler. */
-import { firstUserFrame } from '../../base/errors/user-frames.js';
-import { warn } from '../../base/errors/warn.js';
-import { ClusterError } from '../../index.js';
-import { printable } from '../../base/text/printable.js';
-import { schemasOf } from '../../definitions/calls/arguments.js';
-import type { StateMachineDefinition } from '../../definitions/definition.js';
-import { Refusal } from '../requests/error-response.js';
-import { takesNonJsonType } from '../requests/non-json-types.js';
-import { toJsonValue } from '../../definitions/values/json-value.js';
+import { firstUserFrame } from '../../base/errors/user-frames.ts';
+import { warn } from '../../base/errors/warn.ts';
+import { ClusterError } from '../../index.ts';
+import { printable } from '../../base/text/printable.ts';
+import { schemasOf } from '../../definitions/calls/arguments.ts';
+import type { StateMachineDefinition } from '../../definitions/definition.ts';
+import { Refusal } from '../requests/error-response.ts';
+import { takesNonJsonType } from '../requests/non-json-types.ts';
+import { toJsonValue } from '../../definitions/values/json-value.ts';
 
 const BUG_ERRORS = ['TypeError', 'ReferenceError'];
 const NOT_IN_JSON =

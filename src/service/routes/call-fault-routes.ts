@@ -1,12 +1,12 @@
 /** The routes of `disturbCalls()` and `chaos()`. What they have begun ends with the service. */
-import { messageOf } from '../../base/errors/errors.js';
-import { clearTimeout, setTimeout } from '../../base/time/real-time.js';
-import { lastChaosOf, type NumberedChaos } from '../../cluster/internals.js';
-import type { ChaosFault, ChaosStep, Cluster, DisturbedCalls } from '../../index.js';
-import type { CommonParts } from '../parts.js';
-import { readInteger } from '../requests/body.js';
-import { invalid, Refusal } from '../requests/error-response.js';
-import type { Context, RouteTable } from '../requests/route-table.js';
+import { messageOf } from '../../base/errors/errors.ts';
+import { clearTimeout, setTimeout } from '../../base/time/real-time.ts';
+import { lastChaosOf, type NumberedChaos } from '../../cluster/internals.ts';
+import type { ChaosFault, ChaosStep, Cluster, DisturbedCalls } from '../../index.ts';
+import type { CommonParts } from '../parts.ts';
+import { readInteger } from '../requests/body.ts';
+import { invalid, Refusal } from '../requests/error-response.ts';
+import type { Context, RouteTable } from '../requests/route-table.ts';
 
 export interface ChaosState {
   readonly id: number;

@@ -1,8 +1,8 @@
 /** The routes that find and end a divergence of replicas. Each exists on one engine. */
-import type { CommonParts } from '../parts.js';
-import { longWaitOf } from '../requests/body.js';
-import { Refusal } from '../requests/error-response.js';
-import type { RouteTable } from '../requests/route-table.js';
+import type { CommonParts } from '../parts.ts';
+import { longWaitOf } from '../requests/body.ts';
+import { Refusal } from '../requests/error-response.ts';
+import type { RouteTable } from '../requests/route-table.ts';
 
 const NO_VERIFY =
   'Processes on etcd compare their results, but not their states. Run conclave status for each process to see a divergence.';

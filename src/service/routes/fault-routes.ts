@@ -1,13 +1,13 @@
 /**
  * The routes that disturb requests, and those that change groups, transactions and coordinators under clients.
  */
-import type { Cluster } from '../../index.js';
-import { longWaitOf, readInteger } from '../requests/body.js';
-import { withBrokers } from '../results/brokers.js';
-import { invalid } from '../requests/error-response.js';
-import type { Parts } from '../parts.js';
-import type { BegunDisturbance } from '../served.js';
-import type { Context, RouteTable } from '../requests/route-table.js';
+import type { Cluster } from '../../index.ts';
+import { longWaitOf, readInteger } from '../requests/body.ts';
+import { withBrokers } from '../results/brokers.ts';
+import { invalid } from '../requests/error-response.ts';
+import type { Parts } from '../parts.ts';
+import type { BegunDisturbance } from '../served.ts';
+import type { Context, RouteTable } from '../requests/route-table.ts';
 
 /** The faults of Kafka's requests and those of the schema registry have the same routes. */
 interface DisturbanceKind {

@@ -1,11 +1,11 @@
 /** The routes of consumer groups. */
-import { ClusterError, decodeMembers } from '../../index.js';
-import { readOf, waitOf } from '../requests/body.js';
-import { summaryOf } from './browse-routes.js';
-import { noneFrom } from '../requests/error-response.js';
-import type { Parts } from '../parts.js';
-import type { RouteTable } from '../requests/route-table.js';
-import { withDeletedLag } from '../results/deleted-lag.js';
+import { ClusterError, decodeMembers } from '../../index.ts';
+import { readOf, waitOf } from '../requests/body.ts';
+import { summaryOf } from './browse-routes.ts';
+import { noneFrom } from '../requests/error-response.ts';
+import type { Parts } from '../parts.ts';
+import type { RouteTable } from '../requests/route-table.ts';
+import { withDeletedLag } from '../results/deleted-lag.ts';
 
 /** The number of rebalances in a group's description. A separate route lists them all. */
 const SHOWN_REBALANCES = 5;

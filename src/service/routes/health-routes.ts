@@ -1,14 +1,14 @@
 /** The health checks. Unlike `healthy` in the library, they also fail if brokers were started and none serves. */
-import { findBrokerProblems, whyNoBrokerServes } from '../../cluster/kafka/broker-health.js';
-import { longWaitOf } from '../requests/body.js';
-import { ownCluster } from '../results/brokers.js';
-import { invalid } from '../requests/error-response.js';
-import { faultsBesideHealth } from '../../cluster/kafka/faults/faults-in-force.js';
-import type { CommonParts } from '../parts.js';
-import { isEtcd } from '../../etcd/is-etcd.js';
-import type { ServedStatus } from '../served.js';
-import type { RouteTable } from '../requests/route-table.js';
-import { whyNotReady } from '../readiness.js';
+import { findBrokerProblems, whyNoBrokerServes } from '../../cluster/kafka/broker-health.ts';
+import { longWaitOf } from '../requests/body.ts';
+import { ownCluster } from '../results/brokers.ts';
+import { invalid } from '../requests/error-response.ts';
+import { faultsBesideHealth } from '../../cluster/kafka/faults/faults-in-force.ts';
+import type { CommonParts } from '../parts.ts';
+import { isEtcd } from '../../etcd/is-etcd.ts';
+import type { ServedStatus } from '../served.ts';
+import type { RouteTable } from '../requests/route-table.ts';
+import { whyNotReady } from '../readiness.ts';
 
 /** The two probes respond with plain text, and need no token. A cause can quote a crash, so only operators get it. */
 export function addHealthRoutes(app: RouteTable, { served }: CommonParts): void {

@@ -1,13 +1,13 @@
 /** The routes of the test helpers, besides those for messages. Each calls the library with the same options. */
-import type { BrokerLinkHandle } from '../../index.js';
-import { longWaitOf, readOf, readInteger, waitOf } from '../requests/body.js';
-import { linksOf } from '../../cluster/kafka/faults/faults-in-force.js';
-import { ownCluster, withBrokers } from '../results/brokers.js';
-import { invalid } from '../requests/error-response.js';
-import { addFaultRoutes } from './fault-routes.js';
-import { addIsolationRoutes } from './isolation-routes.js';
-import type { Parts } from '../parts.js';
-import type { Context, RouteTable } from '../requests/route-table.js';
+import type { BrokerLinkHandle } from '../../index.ts';
+import { longWaitOf, readOf, readInteger, waitOf } from '../requests/body.ts';
+import { linksOf } from '../../cluster/kafka/faults/faults-in-force.ts';
+import { ownCluster, withBrokers } from '../results/brokers.ts';
+import { invalid } from '../requests/error-response.ts';
+import { addFaultRoutes } from './fault-routes.ts';
+import { addIsolationRoutes } from './isolation-routes.ts';
+import type { Parts } from '../parts.ts';
+import type { Context, RouteTable } from '../requests/route-table.ts';
 
 export function addHelperRoutes(app: RouteTable, parts: Parts): void {
   addIsolationRoutes(app, parts);

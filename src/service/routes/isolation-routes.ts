@@ -1,13 +1,13 @@
 /** The routes that keep tests apart: they empty the cluster, and set the baseline to which it returns. */
 import { createHash } from 'node:crypto';
-import type { Cleared, ClearOptions, Cluster, ResetOptions, TestWatch } from '../../index.js';
-import { baselinesOf } from '../isolation/baselines.js';
-import { longWaitOf, readInteger } from '../requests/body.js';
-import { invalid, Refusal } from '../requests/error-response.js';
-import type { AroundReset, Parts } from '../parts.js';
-import { eachTestHook, optionNames, TestNotes } from '../isolation/test-notes.js';
-import { testOptionsOf, useTestOptions } from '../isolation/test-options.js';
-import type { RouteTable } from '../requests/route-table.js';
+import type { Cleared, ClearOptions, Cluster, ResetOptions, TestWatch } from '../../index.ts';
+import { baselinesOf } from '../isolation/baselines.ts';
+import { longWaitOf, readInteger } from '../requests/body.ts';
+import { invalid, Refusal } from '../requests/error-response.ts';
+import type { AroundReset, Parts } from '../parts.ts';
+import { eachTestHook, optionNames, TestNotes } from '../isolation/test-notes.ts';
+import { testOptionsOf, useTestOptions } from '../isolation/test-options.ts';
+import type { RouteTable } from '../requests/route-table.ts';
 
 type Body = Readonly<Record<string, unknown>>;
 

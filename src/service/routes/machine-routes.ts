@@ -1,19 +1,19 @@
 /** The routes of a user's definition: its calls, and the pages of its state. */
-import { ClusterError } from '../../index.js';
-import { readArgument } from '../../base/text/call-arguments.js';
-import { uncounted } from '../../consensus/client/uncounted.js';
-import { formatOf, notInVersion } from '../../definitions/calls/methods.js';
-import type { Description } from '../../definitions/format.js';
-import type { Step } from '../../definitions/state-pages.js';
-import type { CommonParts } from '../parts.js';
-import { readInteger, waitOf } from '../requests/body.js';
-import { errorBody, errorStatus, invalid, Refusal } from '../requests/error-response.js';
-import { publicErrorBody } from '../requests/public-error.js';
-import type { Context, RouteTable } from '../requests/route-table.js';
-import type { Served, ServedMachine } from '../served.js';
-import { DEFAULT_ROWS, MAX_ROWS } from './browse-routes.js';
-import { MachineCalls, type DefinedMachine } from './machine-calls.js';
-import { createMissingVersionCheck } from './missing-version.js';
+import { ClusterError } from '../../index.ts';
+import { readArgument } from '../../base/text/call-arguments.ts';
+import { uncounted } from '../../consensus/client/uncounted.ts';
+import { formatOf, notInVersion } from '../../definitions/calls/methods.ts';
+import type { Description } from '../../definitions/format.ts';
+import type { Step } from '../../definitions/state-pages.ts';
+import type { CommonParts } from '../parts.ts';
+import { readInteger, waitOf } from '../requests/body.ts';
+import { errorBody, errorStatus, invalid, Refusal } from '../requests/error-response.ts';
+import { publicErrorBody } from '../requests/public-error.ts';
+import type { Context, RouteTable } from '../requests/route-table.ts';
+import type { Served, ServedMachine } from '../served.ts';
+import { DEFAULT_ROWS, MAX_ROWS } from './browse-routes.ts';
+import { MachineCalls, type DefinedMachine } from './machine-calls.ts';
+import { createMissingVersionCheck } from './missing-version.ts';
 
 const BLAMES_CALLER: readonly number[] = [400, 404];
 
@@ -25,7 +25,7 @@ export function addMachineRoutes(app: RouteTable, parts: CommonParts): void {
   const findMissingVersion = createMissingVersionCheck(served);
   app.get('/v1/calls', async (context) => context.json(await calls().list(context)));
   app.get('/v1/calls/openapi.json', async (context) => {
-    const { callsDocument } = await import('../api/openapi.js');
+    const { callsDocument } = await import('../api/openapi.ts');
     return context.json(callsDocument(defined(machine).definition, await calls().versionInForce(context)));
   });
   app.post('/v1/calls/:name', async (context) => {

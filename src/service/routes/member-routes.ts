@@ -1,14 +1,14 @@
 /** The routes of Raft nodes, their log and their links. */
-import { restoreFaults } from '../../cluster/faults/restore-faults.js';
-import type { BrokerHandle, Cluster, LinkHandle, LogEntry, NodeHandle, Wait } from '../../index.js';
-import { readFlag, readInteger, waitOf } from '../requests/body.js';
-import { toJsonValue } from '../../definitions/values/json-value.js';
-import { linksBetween, partitionIn } from '../results/network-partition.js';
-import { noneFrom, Refusal } from '../requests/error-response.js';
-import type { ServiceLimits } from '../limits.js';
-import type { CommonParts } from '../parts.js';
-import { linkNext } from '../requests/next-link.js';
-import type { RouteTable, Context } from '../requests/route-table.js';
+import { restoreFaults } from '../../cluster/faults/restore-faults.ts';
+import type { BrokerHandle, Cluster, LinkHandle, LogEntry, NodeHandle, Wait } from '../../index.ts';
+import { readFlag, readInteger, waitOf } from '../requests/body.ts';
+import { toJsonValue } from '../../definitions/values/json-value.ts';
+import { linksBetween, partitionIn } from '../results/network-partition.ts';
+import { noneFrom, Refusal } from '../requests/error-response.ts';
+import type { ServiceLimits } from '../limits.ts';
+import type { CommonParts } from '../parts.ts';
+import { linkNext } from '../requests/next-link.ts';
+import type { RouteTable, Context } from '../requests/route-table.ts';
 
 const MEMBER_PATHS = [
   '/v1/log',

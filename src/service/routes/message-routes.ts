@@ -1,17 +1,17 @@
 /** The routes that read and write the messages of a topic. */
 import { isUtf8 } from 'node:buffer';
-import { parseJson } from '../../base/text/exact-json.js';
-import type { MessagePage, NewMessage, PageOptions, TopicHandle } from '../../index.js';
-import { isObject } from '../../base/input/objects.js';
-import { longWaitOf, readFlag, readInteger, waitOf } from '../requests/body.js';
-import { withBrokers } from '../results/brokers.js';
-import { invalid } from '../requests/error-response.js';
-import type { ServiceLimits } from '../limits.js';
-import { linkNext } from '../requests/next-link.js';
-import type { Parts } from '../parts.js';
-import { serveMessages, withJson } from '../results/served-messages.js';
-import { wholeMessage } from '../results/whole-messages.js';
-import type { Context, RouteTable } from '../requests/route-table.js';
+import { parseJson } from '../../base/text/exact-json.ts';
+import type { MessagePage, NewMessage, PageOptions, TopicHandle } from '../../index.ts';
+import { isObject } from '../../base/input/objects.ts';
+import { longWaitOf, readFlag, readInteger, waitOf } from '../requests/body.ts';
+import { withBrokers } from '../results/brokers.ts';
+import { invalid } from '../requests/error-response.ts';
+import type { ServiceLimits } from '../limits.ts';
+import { linkNext } from '../requests/next-link.ts';
+import type { Parts } from '../parts.ts';
+import { serveMessages, withJson } from '../results/served-messages.ts';
+import { wholeMessage } from '../results/whole-messages.ts';
+import type { Context, RouteTable } from '../requests/route-table.ts';
 
 const DEFAULT_COUNT = 50;
 /** The most partitions to list in a header, since clients limit header size. */

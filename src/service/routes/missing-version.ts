@@ -1,8 +1,8 @@
 /** Finds out whether this process on etcd lacks the version in force. Its refusals are then not the caller's fault. */
-import { uncounted } from '../../consensus/client/uncounted.js';
-import { formatOf } from '../../definitions/calls/methods.js';
-import type { Description } from '../../definitions/format.js';
-import type { Served } from '../served.js';
+import { uncounted } from '../../consensus/client/uncounted.ts';
+import { formatOf } from '../../definitions/calls/methods.ts';
+import type { Description } from '../../definitions/format.ts';
+import type { Served } from '../served.ts';
 
 /**
  * The returned function never rejects. Call it before the call is sent, so that an upgrade in between does not hide the

@@ -1,8 +1,8 @@
 /** Sends requests to the schema registry of the served cluster. */
-import { ClusterError, type Cluster } from '../../index.js';
-import { kafkaInternals } from '../../cluster/kafka/internals.js';
-import type { SendToRegistry } from '../../kafka/registry/host-messages.js';
-import { Refusal } from '../requests/error-response.js';
+import { ClusterError, type Cluster } from '../../index.ts';
+import { kafkaInternals } from '../../cluster/kafka/internals.ts';
+import type { SendToRegistry } from '../../kafka/registry/host-messages.ts';
+import { Refusal } from '../requests/error-response.ts';
 
 export function registryOf(cluster: Cluster | null): SendToRegistry {
   return async (method, path, body) => {

@@ -1,17 +1,17 @@
 /** The subjects of the schema registry, for the page and the command: a browser cannot ask the registry itself. */
-import type { UsedSchema } from '../../index.js';
-import { isObject } from '../../base/input/objects.js';
-import { isAvroPrimitive, recognize } from '../../kafka/registry/files/outline.js';
-import { bodyOf, findConflicts, register, subjectPath, withReferences } from '../../kafka/registry/files/requests.js';
-import type { Reference, SchemaText } from '../../kafka/registry/formats/parse-schema.js';
-import type { SendToRegistry } from '../../kafka/registry/host-messages.js';
-import { withoutMark } from '../../base/input/text-input.js';
-import { readFlag, readInteger } from '../requests/body.js';
-import { MAX_ROWS, DEFAULT_ROWS } from './browse-routes.js';
-import { invalid, Refusal } from '../requests/error-response.js';
-import type { Parts } from '../parts.js';
-import { registryOf } from './registry-requests.js';
-import type { Context, RouteTable } from '../requests/route-table.js';
+import type { UsedSchema } from '../../index.ts';
+import { isObject } from '../../base/input/objects.ts';
+import { isAvroPrimitive, recognize } from '../../kafka/registry/files/outline.ts';
+import { bodyOf, findConflicts, register, subjectPath, withReferences } from '../../kafka/registry/files/requests.ts';
+import type { Reference, SchemaText } from '../../kafka/registry/formats/parse-schema.ts';
+import type { SendToRegistry } from '../../kafka/registry/host-messages.ts';
+import { withoutMark } from '../../base/input/text-input.ts';
+import { readFlag, readInteger } from '../requests/body.ts';
+import { MAX_ROWS, DEFAULT_ROWS } from './browse-routes.ts';
+import { invalid, Refusal } from '../requests/error-response.ts';
+import type { Parts } from '../parts.ts';
+import { registryOf } from './registry-requests.ts';
+import type { Context, RouteTable } from '../requests/route-table.ts';
 
 export interface SchemaVersion {
   readonly subject: string;

@@ -1,14 +1,14 @@
 /** The routes that describe the cluster as a whole: its counters, its status and its faults. */
-import { prometheusText } from '../../index.js';
-import { performance } from '../../base/time/real-time.js';
-import { readFlag } from '../requests/body.js';
-import { actorsBetween } from '../results/actors.js';
-import { withPartitionAsOne } from '../results/network-partition.js';
-import { summaryOf } from './browse-routes.js';
-import { faultsInForce } from '../results/faults-in-force.js';
-import type { CommonParts } from '../parts.js';
-import type { RouteTable } from '../requests/route-table.js';
-import { sleep } from '../../base/time/sleep.js';
+import { prometheusText } from '../../index.ts';
+import { performance } from '../../base/time/real-time.ts';
+import { readFlag } from '../requests/body.ts';
+import { actorsBetween } from '../results/actors.ts';
+import { withPartitionAsOne } from '../results/network-partition.ts';
+import { summaryOf } from './browse-routes.ts';
+import { faultsInForce } from '../results/faults-in-force.ts';
+import type { CommonParts } from '../parts.ts';
+import type { RouteTable } from '../requests/route-table.ts';
+import { sleep } from '../../base/time/sleep.ts';
 
 const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
@@ -52,7 +52,7 @@ export function addStatusRoutes(app: RouteTable, { served, options, startedAtMs 
   });
   app.get('/v1/events/recent', (context) => context.json(served.cluster?.recentEvents() ?? []));
   app.get('/v1/openapi.json', async (context) => {
-    const { openApiDocument } = await import('../api/openapi.js');
+    const { openApiDocument } = await import('../api/openapi.ts');
     return context.json(openApiDocument(options.version));
   });
 }

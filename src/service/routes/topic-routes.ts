@@ -11,14 +11,14 @@ import {
   type PartitionInfo,
   type TopicInfo,
   type Wait,
-} from '../../index.js';
-import { isObject } from '../../base/input/objects.js';
-import { readFlag, waitOf } from '../requests/body.js';
-import { errorBody, invalid } from '../requests/error-response.js';
-import { withSettings, type ServedSetting, type ServedTopic } from '../results/served-topics.js';
-import type { Parts } from '../parts.js';
-import type { RouteTable } from '../requests/route-table.js';
-import { MAX_ROWS } from './browse-routes.js';
+} from '../../index.ts';
+import { isObject } from '../../base/input/objects.ts';
+import { readFlag, waitOf } from '../requests/body.ts';
+import { errorBody, invalid } from '../requests/error-response.ts';
+import { withSettings, type ServedSetting, type ServedTopic } from '../results/served-topics.ts';
+import type { Parts } from '../parts.ts';
+import type { RouteTable } from '../requests/route-table.ts';
+import { MAX_ROWS } from './browse-routes.ts';
 
 export function addMetadataRoutes(app: RouteTable, { store }: Parts): void {
   app.get('/v1/metadata', (context) => context.longJson(() => store.metadata(waitOf(context))));

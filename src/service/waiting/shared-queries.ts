@@ -2,7 +2,7 @@
  * Lets equal calls share a query. A running query may have read the state before a call arrived, so that call joins
  * the next one instead.
  */
-import { clearTimeout, setTimeout } from '../../base/time/real-time.js';
+import { clearTimeout, setTimeout } from '../../base/time/real-time.ts';
 
 /** It exists while a query runs. */
 interface Line<Result> {

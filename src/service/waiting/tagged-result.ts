@@ -1,7 +1,7 @@
 /** A query's result with its tag. The tag depends on nothing else, so every process of a service computes the same. */
 import { createHash } from 'node:crypto';
-import { toJsonValue } from '../../definitions/values/json-value.js';
-import { ENCODED, type Encoded } from '../requests/route-table.js';
+import { toJsonValue } from '../../definitions/values/json-value.ts';
+import { ENCODED, type Encoded } from '../requests/route-table.ts';
 
 export interface TaggedResult extends Encoded {
   /** In its JSON form. */

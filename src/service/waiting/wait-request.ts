@@ -1,7 +1,7 @@
 /** Reads the parameters with which a query waits for a change. */
-import { readInteger, waitOf } from '../requests/body.js';
-import { invalid } from '../requests/error-response.js';
-import type { Context } from '../requests/route-table.js';
+import { readInteger, waitOf } from '../requests/body.ts';
+import { invalid } from '../requests/error-response.ts';
+import type { Context } from '../requests/route-table.ts';
 
 export interface WaitRequest {
   readonly waitMs: number;

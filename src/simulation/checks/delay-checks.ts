@@ -2,15 +2,15 @@
  * Checks that a node's policies delay nothing beyond their limits. The checks of liveness would miss that, since the
  * next heartbeat or write usually releases whatever was forgotten.
  */
-import { lastIndexOf } from '../../consensus/raft/entries.js';
-import { lastLogIndex } from '../../consensus/raft/log.js';
-import type { AppendEntries } from '../../consensus/raft/messages.js';
-import type { RaftState } from '../../consensus/raft/state.js';
-import { LinkLimits } from '../../consensus/transport/limits.js';
-import { later } from '../inputs.js';
-import type { SimulatedNode } from '../simulated-node.js';
-import type { World } from '../world.js';
-import { demand } from './violation.js';
+import { lastIndexOf } from '../../consensus/raft/entries.ts';
+import { lastLogIndex } from '../../consensus/raft/log.ts';
+import type { AppendEntries } from '../../consensus/raft/messages.ts';
+import type { RaftState } from '../../consensus/raft/state.ts';
+import { LinkLimits } from '../../consensus/transport/limits.ts';
+import { later } from '../inputs.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import type { World } from '../world.ts';
+import { demand } from './violation.ts';
 
 const CLOCK_TICK_MS = 1;
 

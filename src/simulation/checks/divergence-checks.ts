@@ -1,8 +1,8 @@
 /** Shows the `Lineage` what one incarnation of a store acknowledges, saves and serves. */
-import { must } from '../../base/errors/assert.js';
-import type { StoreToHost } from '../../consensus/ports/messages.js';
-import type { SimulatedNode } from '../simulated-node.js';
-import type { Lineage } from './lineage.js';
+import { must } from '../../base/errors/assert.ts';
+import type { StoreToHost } from '../../consensus/ports/messages.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import type { Lineage } from './lineage.ts';
 
 export class DivergenceChecks {
   isDiverged = false;

@@ -3,15 +3,15 @@
  * leader of each term, all votes, and the sequence of committed entries. The checks compare each event with it, limited
  * to what the event changed.
  */
-import { must } from '../../base/errors/assert.js';
-import { EntryKind, payloadAt, type EntryRun } from '../../consensus/raft/entries.js';
-import type { Configuration, Member } from '../../consensus/raft/messages.js';
-import { sameMember, unpackConfiguration } from '../../consensus/raft/configuration.js';
-import type { Disk } from '../disk/disk.js';
-import { digestBytes } from '../digest.js';
-import { createOutcomes, type Outcomes } from '../machine.js';
-import { readProposal } from '../proposal.js';
-import { demand, holds, Violation } from './violation.js';
+import { must } from '../../base/errors/assert.ts';
+import { EntryKind, payloadAt, type EntryRun } from '../../consensus/raft/entries.ts';
+import type { Configuration, Member } from '../../consensus/raft/messages.ts';
+import { sameMember, unpackConfiguration } from '../../consensus/raft/configuration.ts';
+import type { Disk } from '../disk/disk.ts';
+import { digestBytes } from '../digest.ts';
+import { createOutcomes, type Outcomes } from '../machine.ts';
+import { readProposal } from '../proposal.ts';
+import { demand, holds, Violation } from './violation.ts';
 
 export interface EntryRecord {
   readonly index: number;

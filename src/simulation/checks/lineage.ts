@@ -2,8 +2,8 @@
  * Checks replicas that may differ. Each state is a point in a tree, whose parent is the state before its entry. Every
  * acknowledged result and every saved snapshot must lie on one path, and no linearizable read may leave that path.
  */
-import { must } from '../../base/errors/assert.js';
-import { demand } from './violation.js';
+import { must } from '../../base/errors/assert.ts';
+import { demand } from './violation.ts';
 
 interface State {
   readonly index: number;

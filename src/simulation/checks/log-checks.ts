@@ -1,12 +1,12 @@
 /** Checks what a node writes: leader append-only, log matching, durable votes, and one membership change at a time. */
-import { must } from '../../base/errors/assert.js';
-import { EntryKind, type EntryRun } from '../../consensus/raft/entries.js';
-import { sameMember, unpackConfiguration, type PlacedConfiguration } from '../../consensus/raft/configuration.js';
-import type { Configuration, Member, SnapshotDescription, Persist } from '../../consensus/raft/messages.js';
-import { lastWrittenIndex, writtenTermAt, type Disk } from '../disk/disk.js';
-import type { SimulatedNode } from '../simulated-node.js';
-import { committedAt, recordEntry, type EntryRecord, type History } from './history.js';
-import { demand, holds, Violation } from './violation.js';
+import { must } from '../../base/errors/assert.ts';
+import { EntryKind, type EntryRun } from '../../consensus/raft/entries.ts';
+import { sameMember, unpackConfiguration, type PlacedConfiguration } from '../../consensus/raft/configuration.ts';
+import type { Configuration, Member, SnapshotDescription, Persist } from '../../consensus/raft/messages.ts';
+import { lastWrittenIndex, writtenTermAt, type Disk } from '../disk/disk.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import { committedAt, recordEntry, type EntryRecord, type History } from './history.ts';
+import { demand, holds, Violation } from './violation.ts';
 
 /** Called before the write. */
 export function checkWrite(history: History, node: SimulatedNode, persist: Persist): void {

@@ -1,13 +1,13 @@
 /**
  * Checks what a node sends: no message may depend on unsynced data (thesis 3.8), or claim anything that is not true.
  */
-import { sameMember } from '../../consensus/raft/configuration.js';
-import type { AppendEntries, AppendResponse, RaftMessage } from '../../consensus/raft/messages.js';
-import { lastSyncedIndex, lastWrittenIndex, syncedTerm, syncedVote, writtenTermAt } from '../disk/disk.js';
-import type { SimulatedNode } from '../simulated-node.js';
-import { checkSentRuns } from './log-checks.js';
-import { claimTerm, claimVote, findRecord, type History } from './history.js';
-import { demand, holds, Violation } from './violation.js';
+import { sameMember } from '../../consensus/raft/configuration.ts';
+import type { AppendEntries, AppendResponse, RaftMessage } from '../../consensus/raft/messages.ts';
+import { lastSyncedIndex, lastWrittenIndex, syncedTerm, syncedVote, writtenTermAt } from '../disk/disk.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import { checkSentRuns } from './log-checks.ts';
+import { claimTerm, claimVote, findRecord, type History } from './history.ts';
+import { demand, holds, Violation } from './violation.ts';
 
 export function checkMessage(
   history: History,

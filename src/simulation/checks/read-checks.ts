@@ -1,8 +1,8 @@
 /** Checks that no read waits without a reason, at a node or at its store, and that none can get another's response. */
-import { lastLogIndex } from '../../consensus/raft/log.js';
-import type { RaftState } from '../../consensus/raft/state.js';
-import type { SimulatedNode } from '../simulated-node.js';
-import { demand } from './violation.js';
+import { lastLogIndex } from '../../consensus/raft/log.ts';
+import type { RaftState } from '../../consensus/raft/state.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import { demand } from './violation.ts';
 
 /** After a turn, each open read is in the core, or waits for a commit of this leader. */
 export function checkHeldReads({ member, watch }: SimulatedNode, state: RaftState): void {

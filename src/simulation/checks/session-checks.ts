@@ -4,16 +4,16 @@
  * it leads nothing. A decision holds until the metadata shows it, whatever arrives in the meantime. Only heartbeats
  * that arrived are recorded.
  */
-import { isFenced } from '../../metadata/broker-states.js';
-import { eachTopicRecord, findBroker, listPartitionsOf, type Image } from '../../metadata/image.js';
-import type { BrokerHeartbeat } from '../../metadata/model.js';
-import { decodeOperation } from '../../metadata/operation-codec.js';
-import type { FenceBroker, RecordHeartbeats } from '../../metadata/operations.js';
-import { must } from '../../base/errors/assert.js';
-import { readAwakeMs } from '../own-time.js';
-import type { SimulatedNode } from '../simulated-node.js';
-import type { World } from '../world.js';
-import { demand } from './violation.js';
+import { isFenced } from '../../metadata/broker-states.ts';
+import { eachTopicRecord, findBroker, listPartitionsOf, type Image } from '../../metadata/image.ts';
+import type { BrokerHeartbeat } from '../../metadata/model.ts';
+import { decodeOperation } from '../../metadata/operation-codec.ts';
+import type { FenceBroker, RecordHeartbeats } from '../../metadata/operations.ts';
+import { must } from '../../base/errors/assert.ts';
+import { readAwakeMs } from '../own-time.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import type { World } from '../world.ts';
+import { demand } from './violation.ts';
 
 interface Contact {
   readonly atMs: number;

@@ -2,15 +2,15 @@
  * Checks a node's state after each effect of a turn: election safety, leader completeness, the commit rule (paper
  * 5.4.2), committed entries on a majority's stable storage, and terms and indexes that never decrease.
  */
-import { must } from '../../base/errors/assert.js';
-import { includesMember, latestConfiguration, sameMember } from '../../consensus/raft/configuration.js';
-import type { Configuration, Member } from '../../consensus/raft/messages.js';
-import { lastLogIndex, termAt } from '../../consensus/raft/log.js';
-import type { RaftState } from '../../consensus/raft/state.js';
-import { lastSyncedIndex, lastWrittenIndex, syncedTerm, syncedVote, writtenTermAt, type Disk } from '../disk/disk.js';
-import type { SimulatedNode } from '../simulated-node.js';
-import { claimTerm, commitRecord, committedAt, diskOf, findRecord, type History } from './history.js';
-import { demand, holds, Violation } from './violation.js';
+import { must } from '../../base/errors/assert.ts';
+import { includesMember, latestConfiguration, sameMember } from '../../consensus/raft/configuration.ts';
+import type { Configuration, Member } from '../../consensus/raft/messages.ts';
+import { lastLogIndex, termAt } from '../../consensus/raft/log.ts';
+import type { RaftState } from '../../consensus/raft/state.ts';
+import { lastSyncedIndex, lastWrittenIndex, syncedTerm, syncedVote, writtenTermAt, type Disk } from '../disk/disk.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import { claimTerm, commitRecord, committedAt, diskOf, findRecord, type History } from './history.ts';
+import { demand, holds, Violation } from './violation.ts';
 
 export function checkState(history: History, nodes: readonly SimulatedNode[], node: SimulatedNode): void {
   const { watch, member } = node;

@@ -1,12 +1,12 @@
 /** Checks the entries and snapshots that a node passes to its store. */
-import { payloadAt, type EntryRun } from '../../consensus/raft/entries.js';
-import type { SnapshotDescription } from '../../consensus/raft/messages.js';
-import { digestBytes } from '../digest.js';
-import { lastSyncedIndex } from '../disk/disk.js';
-import type { SimulatedNode } from '../simulated-node.js';
-import { committedAt, type History } from './history.js';
-import { checkSnapshotConfiguration } from './log-checks.js';
-import { demand } from './violation.js';
+import { payloadAt, type EntryRun } from '../../consensus/raft/entries.ts';
+import type { SnapshotDescription } from '../../consensus/raft/messages.ts';
+import { digestBytes } from '../digest.ts';
+import { lastSyncedIndex } from '../disk/disk.ts';
+import type { SimulatedNode } from '../simulated-node.ts';
+import { committedAt, type History } from './history.ts';
+import { checkSnapshotConfiguration } from './log-checks.ts';
+import { demand } from './violation.ts';
 
 /** A node may pass on only committed entries that it has synced. */
 export function checkCommittedRun(history: History, { member, disk }: SimulatedNode, run: EntryRun): void {

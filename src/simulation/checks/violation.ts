@@ -2,7 +2,7 @@
  * The names of all properties that must hold, and the error of a check that fails, with the facts that prove it. The
  * number of checks is counted, since a check that never runs finds nothing.
  */
-import { withUserFrames } from '../../base/errors/user-frames.js';
+import { withUserFrames } from '../../base/errors/user-frames.ts';
 
 export const INVARIANTS = [
   // Consensus.

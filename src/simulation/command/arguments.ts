@@ -1,8 +1,8 @@
 /** Parses the command's arguments, or returns an error text. */
 import { parseArgs } from 'node:util';
-import { messageOf } from '../../base/errors/errors.js';
-import type { NodeRange } from '../plan.js';
-import { parseNumbers } from '../shrink.js';
+import { messageOf } from '../../base/errors/errors.ts';
+import type { NodeRange } from '../plan.ts';
+import { parseNumbers } from '../shrink.ts';
 
 export interface Arguments {
   readonly seeds: number;

@@ -3,14 +3,14 @@
  * it fail and the command to replay it, and ends with exit code 1. The code is 2 for invalid arguments, and 130 after
  * Ctrl-C, with the summary so far.
  */
-import { endWithReader } from '../../base/platform/closed-output.js';
-import { oneLine } from '../../base/text/printable.js';
-import { simulateSeed } from '../seed.js';
-import { shrink } from '../shrink.js';
-import { checksRun, type FailedSeed, type Totals } from '../totals.js';
-import { readArguments, USAGE, type Arguments } from './arguments.js';
-import { replayCommand } from './replay.js';
-import { runSwarm } from './threads.js';
+import { endWithReader } from '../../base/platform/closed-output.ts';
+import { oneLine } from '../../base/text/printable.ts';
+import { simulateSeed } from '../seed.ts';
+import { shrink } from '../shrink.ts';
+import { checksRun, type FailedSeed, type Totals } from '../totals.ts';
+import { readArguments, USAGE, type Arguments } from './arguments.ts';
+import { replayCommand } from './replay.ts';
+import { runSwarm } from './threads.ts';
 
 const REPEAT_ONE_IN = 10;
 /** The run stops after this many failures, since more add nothing. */

@@ -1,6 +1,6 @@
 /** The command line that runs one seed again. */
-import type { NodeRange } from '../plan.js';
-import { formatNumbers } from '../shrink.js';
+import type { NodeRange } from '../plan.ts';
+import { formatNumbers } from '../shrink.ts';
 
 export function replayCommand(
   seed: number,

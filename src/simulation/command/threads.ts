@@ -3,9 +3,9 @@
  * compare the results.
  */
 import { Worker } from 'node:worker_threads';
-import type { NodeRange } from '../plan.js';
-import type { SimulationResult } from '../simulation.js';
-import { addRepetition, addResult, createTotals, type Totals } from '../totals.js';
+import type { NodeRange } from '../plan.ts';
+import type { SimulationResult } from '../simulation.ts';
+import { addRepetition, addResult, createTotals, type Totals } from '../totals.ts';
 
 export interface SeedRequest {
   readonly seed: number;

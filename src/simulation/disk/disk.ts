@@ -2,11 +2,11 @@
  * A record of what a simulated node has written and synced, and so of what must exist after a crash. It knows nothing
  * of files, which are in `node-files.ts`. Only one write can be unsynced at a time.
  */
-import { assert, must } from '../../base/errors/assert.js';
-import { packPayloads, payloadAt, type EntryRun } from '../../consensus/raft/entries.js';
-import type { Member, SnapshotDescription, Persist } from '../../consensus/raft/messages.js';
-import type { StoredState } from '../../consensus/raft/state.js';
-import { digestBytes } from '../digest.js';
+import { assert, must } from '../../base/errors/assert.ts';
+import { packPayloads, payloadAt, type EntryRun } from '../../consensus/raft/entries.ts';
+import type { Member, SnapshotDescription, Persist } from '../../consensus/raft/messages.ts';
+import type { StoredState } from '../../consensus/raft/state.ts';
+import { digestBytes } from '../digest.ts';
 
 export interface DiskEntry {
   readonly term: number;

@@ -3,11 +3,11 @@
  * their own syncs, and a crash may keep any part of the rest. Calls can be made to fail, or to be the node's last. The
  * disk itself makes no choices: these come from `Survival` and `interfere`.
  */
-import { assert } from '../../base/errors/assert.js';
-import { diskFailure, type Disk, type DiskFile } from '../../consensus/storage/disk.js';
-import { FaultyFile, SECTOR_BYTES } from './faulty-file.js';
-import { copyTree, FaultyFolder, inodesUnder, type Inode } from './faulty-folder.js';
-import type { Survival } from './survival.js';
+import { assert } from '../../base/errors/assert.ts';
+import { diskFailure, type Disk, type DiskFile } from '../../consensus/storage/disk.ts';
+import { FaultyFile, SECTOR_BYTES } from './faulty-file.ts';
+import { copyTree, FaultyFolder, inodesUnder, type Inode } from './faulty-folder.ts';
+import type { Survival } from './survival.ts';
 
 export interface DiskCall {
   readonly operation:

@@ -2,7 +2,7 @@
  * One file in two versions: as programs see it (the page cache) and as it is on the disk (the platter), with the
  * unsynced changes between them. A disk writes whole sectors in any order, and the size separately.
  */
-import { must } from '../../base/errors/assert.js';
+import { must } from '../../base/errors/assert.ts';
 
 export const SECTOR_BYTES = 512;
 

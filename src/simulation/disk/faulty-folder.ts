@@ -1,5 +1,5 @@
 /** One folder in two versions: the names as programs see them, and the names that would exist after a crash. */
-import { FaultyFile } from './faulty-file.js';
+import { FaultyFile } from './faulty-file.ts';
 
 export type Inode = FaultyFile | FaultyFolder;
 

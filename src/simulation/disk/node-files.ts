@@ -2,26 +2,26 @@
  * The files of a simulated node: the production log and snapshots on a faulty disk. The ledger (`disk.ts`) records what
  * was promised, and is compared with the files at each start.
  */
-import { assert, must } from '../../base/errors/assert.js';
-import { drawInteger, type Random } from '../../base/random/random.js';
-import { sameMember } from '../../consensus/raft/configuration.js';
-import { payloadAt } from '../../consensus/raft/entries.js';
-import type { Configuration, Member, Persist } from '../../consensus/raft/messages.js';
-import type { StoredState } from '../../consensus/raft/state.js';
-import { joinBytes } from '../../consensus/state-machine/canonical-json.js';
-import { adoptNewestSnapshot } from '../../consensus/storage/adopt-snapshot.js';
-import { openFileSnapshots } from '../../consensus/storage/file-snapshots.js';
-import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../consensus/storage/log-files.js';
-import { newestSnapshot, readSnapshotContent } from '../../consensus/storage/snapshot-files.js';
-import type { SnapshotStore } from '../../consensus/storage/snapshot-store.js';
-import type { LogStorage } from '../../consensus/storage/storage.js';
-import { demand, Violation } from '../checks/violation.js';
-import { digestBytes } from '../digest.js';
-import { dropOvertaken, lastWrittenIndex, recover, settle, type Disk, type SnapshotFile } from './disk.js';
-import { changesDisk, DiskCrash, FaultyDisk, type Interference } from './faulty-disk.js';
-import type { FaultyFolder } from './faulty-folder.js';
-import type { Plan } from '../plan.js';
-import { drawSurvival } from './survival.js';
+import { assert, must } from '../../base/errors/assert.ts';
+import { drawInteger, type Random } from '../../base/random/random.ts';
+import { sameMember } from '../../consensus/raft/configuration.ts';
+import { payloadAt } from '../../consensus/raft/entries.ts';
+import type { Configuration, Member, Persist } from '../../consensus/raft/messages.ts';
+import type { StoredState } from '../../consensus/raft/state.ts';
+import { joinBytes } from '../../consensus/state-machine/canonical-json.ts';
+import { adoptNewestSnapshot } from '../../consensus/storage/adopt-snapshot.ts';
+import { openFileSnapshots } from '../../consensus/storage/file-snapshots.ts';
+import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../consensus/storage/log-files.ts';
+import { newestSnapshot, readSnapshotContent } from '../../consensus/storage/snapshot-files.ts';
+import type { SnapshotStore } from '../../consensus/storage/snapshot-store.ts';
+import type { LogStorage } from '../../consensus/storage/storage.ts';
+import { demand, Violation } from '../checks/violation.ts';
+import { digestBytes } from '../digest.ts';
+import { dropOvertaken, lastWrittenIndex, recover, settle, type Disk, type SnapshotFile } from './disk.ts';
+import { changesDisk, DiskCrash, FaultyDisk, type Interference } from './faulty-disk.ts';
+import type { FaultyFolder } from './faulty-folder.ts';
+import type { Plan } from '../plan.ts';
+import { drawSurvival } from './survival.ts';
 
 export interface NodeFiles {
   readonly disk: FaultyDisk;

@@ -1,7 +1,7 @@
 /**
  * Which unsynced changes are still on the disk after a crash. A test tries all possibilities, or the choice is random.
  */
-import { drawChance, drawFraction, drawInteger, type Random } from '../../base/random/random.js';
+import { drawChance, drawFraction, drawInteger, type Random } from '../../base/random/random.ts';
 
 /**
  * Whether a change survives. `position` is its position among all `count` unsynced changes, in the order in which they

@@ -1,10 +1,10 @@
 /** The batches in a log, and the messages in them. */
-import { must } from '../../base/errors/assert.js';
-import type { PartitionLog } from '../../kafka/broker/log/partition-log.js';
-import { readHeader, type BatchHeader } from '../../kafka/protocol/record-batch.js';
-import type { KeyedMessage } from '../../kafka/protocol/records.js';
-import { readStoredRecords } from '../../kafka/protocol/stored-records.js';
-import { drawChance, drawFraction, type Random } from '../../base/random/random.js';
+import { must } from '../../base/errors/assert.ts';
+import type { PartitionLog } from '../../kafka/broker/log/partition-log.ts';
+import { readHeader, type BatchHeader } from '../../kafka/protocol/record-batch.ts';
+import type { KeyedMessage } from '../../kafka/protocol/records.ts';
+import { readStoredRecords } from '../../kafka/protocol/stored-records.ts';
+import { drawChance, drawFraction, type Random } from '../../base/random/random.ts';
 
 const KEYS = 16;
 const DELETION_RATE = 0.3;

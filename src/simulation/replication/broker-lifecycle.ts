@@ -1,18 +1,18 @@
 /** How a simulated broker starts, how it receives the metadata, and what happens to its reports. */
-import { ExceptionGuard } from '../../kafka/broker/connection/exception-guard.js';
-import { ControlledBroker } from '../../kafka/broker/control/controlled-broker.js';
-import type { BrokerOptions } from '../../kafka/broker/shell.js';
-import type { StoreResult, StoreMethod } from '../../metadata/store/broker-calls.js';
-import type { AlterIsr } from '../../metadata/operations.js';
-import { drawChance, drawFraction } from '../../base/random/random.js';
-import { schedule } from '../event-queue.js';
-import { countFault } from '../faults.js';
-import { happened, log } from '../world.js';
-import type { BrokerWorld, Instance, Slot } from './broker-world.js';
-import { linkInstances, sendToBroker } from './links.js';
-import { drawDelayMs } from './plan.js';
-import type { Proposed } from './simulated-metadata.js';
-import { deliver } from './turns.js';
+import { ExceptionGuard } from '../../kafka/broker/connection/exception-guard.ts';
+import { ControlledBroker } from '../../kafka/broker/control/controlled-broker.ts';
+import type { BrokerOptions } from '../../kafka/broker/shell.ts';
+import type { StoreResult, StoreMethod } from '../../metadata/store/broker-calls.ts';
+import type { AlterIsr } from '../../metadata/operations.ts';
+import { drawChance, drawFraction } from '../../base/random/random.ts';
+import { schedule } from '../event-queue.ts';
+import { countFault } from '../faults.ts';
+import { happened, log } from '../world.ts';
+import type { BrokerWorld, Instance, Slot } from './broker-world.ts';
+import { linkInstances, sendToBroker } from './links.ts';
+import { drawDelayMs } from './plan.ts';
+import type { Proposed } from './simulated-metadata.ts';
+import { deliver } from './turns.ts';
 
 export const LOG_FOLDER = 'logs';
 const CLUSTER = {

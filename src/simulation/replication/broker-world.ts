@@ -1,16 +1,16 @@
 /** The complete state of one simulation of brokers. */
-import type { Broker } from '../../kafka/broker/broker.js';
-import type { ControlledBroker } from '../../kafka/broker/control/controlled-broker.js';
-import type { PartitionKey } from '../../kafka/broker/log/partition-state.js';
-import type { CorrelationId } from '../../kafka/broker/replication/peer-messages.js';
-import type { Random } from '../../base/random/random.js';
-import { EMPTY_DIGEST } from '../digest.js';
-import { FaultyDisk } from '../disk/faulty-disk.js';
-import { createEventQueue } from '../event-queue.js';
-import type { Stage } from '../world.js';
-import type { Ledger } from './ledger.js';
-import type { ReplicationPlan } from './plan.js';
-import { SimulatedMetadata } from './simulated-metadata.js';
+import type { Broker } from '../../kafka/broker/broker.ts';
+import type { ControlledBroker } from '../../kafka/broker/control/controlled-broker.ts';
+import type { PartitionKey } from '../../kafka/broker/log/partition-state.ts';
+import type { CorrelationId } from '../../kafka/broker/replication/peer-messages.ts';
+import type { Random } from '../../base/random/random.ts';
+import { EMPTY_DIGEST } from '../digest.ts';
+import { FaultyDisk } from '../disk/faulty-disk.ts';
+import { createEventQueue } from '../event-queue.ts';
+import type { Stage } from '../world.ts';
+import type { Ledger } from './ledger.ts';
+import type { ReplicationPlan } from './plan.ts';
+import { SimulatedMetadata } from './simulated-metadata.ts';
 
 /**
  * The connection between two broker incarnations. If it breaks, messages in flight are lost, and a new link replaces

@@ -2,16 +2,16 @@
  * How simulated clients find the leader of a partition and talk to it: in order on one connection, with a delay in each
  * direction.
  */
-import { dispatch } from '../../kafka/broker/connection/dispatch.js';
-import type { Api } from '../../kafka/protocol/api.js';
-import type { Draft, Fields } from '../../kafka/protocol/fields.js';
-import { topicIdOf } from '../../metadata/topic-id.js';
-import { drawInteger, type Random } from '../../base/random/random.js';
-import { schedule, wholeTicks } from '../event-queue.js';
-import type { BrokerWorld, Instance } from './broker-world.js';
-import { drawDelayMs } from './plan.js';
-import { deliver } from './turns.js';
-import { topicOf } from './watch.js';
+import { dispatch } from '../../kafka/broker/connection/dispatch.ts';
+import type { Api } from '../../kafka/protocol/api.ts';
+import type { Draft, Fields } from '../../kafka/protocol/fields.ts';
+import { topicIdOf } from '../../metadata/topic-id.ts';
+import { drawInteger, type Random } from '../../base/random/random.ts';
+import { schedule, wholeTicks } from '../event-queue.ts';
+import type { BrokerWorld, Instance } from './broker-world.ts';
+import { drawDelayMs } from './plan.ts';
+import { deliver } from './turns.ts';
+import { topicOf } from './watch.ts';
 
 export interface Connection {
   readonly instance: Instance;

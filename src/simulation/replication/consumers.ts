@@ -1,18 +1,18 @@
 /** Simulated consumers. Each reads one partition from its beginning, and sometimes asks for its end. */
-import type { AbortedTransaction } from '../../kafka/broker/log/log-transactions.js';
-import { partitionKey, type PartitionKey } from '../../kafka/broker/log/partition-state.js';
-import { ErrorCode } from '../../kafka/protocol/error-codes.js';
-import { fetch, listOffsets, offsetForLeaderEpoch } from '../../kafka/protocol/schemas/records.js';
-import { drawChance, drawInteger } from '../../base/random/random.js';
-import { repeat, type Action } from '../actions.js';
-import { demand } from '../checks/violation.js';
-import { happened } from '../world.js';
-import { messagesIn, splitBatches, type PlacedBatch } from './batches.js';
-import { isQuiet, type BrokerWorld } from './broker-world.js';
-import { ask, connect, isOver, type Connection, type Target } from './clients.js';
-import { mayBeGone } from './last-messages.js';
-import { deleteRetentionOf } from './plan.js';
-import { ledgerOf } from './watch.js';
+import type { AbortedTransaction } from '../../kafka/broker/log/log-transactions.ts';
+import { partitionKey, type PartitionKey } from '../../kafka/broker/log/partition-state.ts';
+import { ErrorCode } from '../../kafka/protocol/error-codes.ts';
+import { fetch, listOffsets, offsetForLeaderEpoch } from '../../kafka/protocol/schemas/records.ts';
+import { drawChance, drawInteger } from '../../base/random/random.ts';
+import { repeat, type Action } from '../actions.ts';
+import { demand } from '../checks/violation.ts';
+import { happened } from '../world.ts';
+import { messagesIn, splitBatches, type PlacedBatch } from './batches.ts';
+import { isQuiet, type BrokerWorld } from './broker-world.ts';
+import { ask, connect, isOver, type Connection, type Target } from './clients.ts';
+import { mayBeGone } from './last-messages.ts';
+import { deleteRetentionOf } from './plan.ts';
+import { ledgerOf } from './watch.ts';
 
 export interface Consumer {
   readonly target: Target;

@@ -3,29 +3,29 @@
  * uncleanly. Those faults lose messages and use their offsets again, so this run has no ledger. It checks that the
  * helpers take only what they may, and nothing that was written after them.
  */
-import { agedTopics, endsToAsk } from '../../kafka/broker/control/ageing-offsets.js';
-import { findLogEnd, type LogEnd } from '../../kafka/broker/apis/list-offsets.js';
-import { cleanUp } from '../../kafka/broker/control/clean-up.js';
-import type { Replica } from '../../kafka/broker/replication/replica.js';
-import { ErrorCode } from '../../kafka/protocol/error-codes.js';
-import { batchOf } from '../../kafka/protocol/records.js';
-import { produce } from '../../kafka/protocol/schemas/records.js';
-import { baselineOf } from '../../metadata/baseline.js';
-import { drawChance, drawInteger, type Random } from '../../base/random/random.js';
-import { noteAction, randomOf, repeat } from '../actions.js';
-import { describeFailure, startCountingChecks } from '../checks/violation.js';
-import { FaultyDisk } from '../disk/faulty-disk.js';
-import { happenNext, schedule } from '../event-queue.js';
-import { countFault } from '../faults.js';
-import { happened } from '../world.js';
-import { createWorld, type BrokerWorld, type Instance, type RunOptions } from './broker-world.js';
-import { ask, connect, drawTarget } from './clients.js';
-import { publish, startInstance } from './broker-lifecycle.js';
-import { MessageOutcomes, RETENTION_MS } from './message-outcomes.js';
-import { drawDelayMs, drawReplicationPlan, type ReplicationPlan } from './plan.js';
-import type { ReplicationResult } from './replication.js';
-import { deliver, endInstance } from './turns.js';
-import { keyOf } from './watch.js';
+import { agedTopics, endsToAsk } from '../../kafka/broker/control/ageing-offsets.ts';
+import { findLogEnd, type LogEnd } from '../../kafka/broker/apis/list-offsets.ts';
+import { cleanUp } from '../../kafka/broker/control/clean-up.ts';
+import type { Replica } from '../../kafka/broker/replication/replica.ts';
+import { ErrorCode } from '../../kafka/protocol/error-codes.ts';
+import { batchOf } from '../../kafka/protocol/records.ts';
+import { produce } from '../../kafka/protocol/schemas/records.ts';
+import { baselineOf } from '../../metadata/baseline.ts';
+import { drawChance, drawInteger, type Random } from '../../base/random/random.ts';
+import { noteAction, randomOf, repeat } from '../actions.ts';
+import { describeFailure, startCountingChecks } from '../checks/violation.ts';
+import { FaultyDisk } from '../disk/faulty-disk.ts';
+import { happenNext, schedule } from '../event-queue.ts';
+import { countFault } from '../faults.ts';
+import { happened } from '../world.ts';
+import { createWorld, type BrokerWorld, type Instance, type RunOptions } from './broker-world.ts';
+import { ask, connect, drawTarget } from './clients.ts';
+import { publish, startInstance } from './broker-lifecycle.ts';
+import { MessageOutcomes, RETENTION_MS } from './message-outcomes.ts';
+import { drawDelayMs, drawReplicationPlan, type ReplicationPlan } from './plan.ts';
+import type { ReplicationResult } from './replication.ts';
+import { deliver, endInstance } from './turns.ts';
+import { keyOf } from './watch.ts';
 
 /** Selects a random sequence of its own. It is negative, so that it differs from all action numbers. */
 const HELPERS_PURPOSE = -6;

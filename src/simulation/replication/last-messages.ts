@@ -2,8 +2,8 @@
  * The last committed message of each key in one partition. Compaction must keep it at its offset, except a tombstone
  * whose `delete.retention.ms` is over.
  */
-import { readMarker } from '../../kafka/protocol/record-batch.js';
-import { messagesIn, type PlacedBatch } from './batches.js';
+import { readMarker } from '../../kafka/protocol/record-batch.ts';
+import { messagesIn, type PlacedBatch } from './batches.ts';
 
 export interface LastMessage {
   readonly key: string;

@@ -1,7 +1,7 @@
 /** Everything committed to one partition under any leader. It must stay, and be the same on every replica. */
-import { demand } from '../checks/violation.js';
-import { contentOf, messagesIn, type Message, type PlacedBatch } from './batches.js';
-import { LastMessages } from './last-messages.js';
+import { demand } from '../checks/violation.ts';
+import { contentOf, messagesIn, type Message, type PlacedBatch } from './batches.ts';
+import { LastMessages } from './last-messages.ts';
 
 export class Ledger {
   /** Keyed by the first offset. */

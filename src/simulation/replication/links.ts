@@ -1,14 +1,14 @@
 /** Messages between simulated brokers. They arrive in order and late, and are lost when a link breaks. */
-import type { PeerMessage } from '../../kafka/broker/replication/peer-messages.js';
-import { must } from '../../base/errors/assert.js';
-import { schedule, wholeTicks } from '../event-queue.js';
-import { drawChance } from '../../base/random/random.js';
-import { demand } from '../checks/violation.js';
-import { countFault } from '../faults.js';
-import { happened } from '../world.js';
-import type { BrokerWorld, Instance, Link } from './broker-world.js';
-import { drawDelayMs } from './plan.js';
-import { deliver } from './turns.js';
+import type { PeerMessage } from '../../kafka/broker/replication/peer-messages.ts';
+import { must } from '../../base/errors/assert.ts';
+import { schedule, wholeTicks } from '../event-queue.ts';
+import { drawChance } from '../../base/random/random.ts';
+import { demand } from '../checks/violation.ts';
+import { countFault } from '../faults.ts';
+import { happened } from '../world.ts';
+import type { BrokerWorld, Instance, Link } from './broker-world.ts';
+import { drawDelayMs } from './plan.ts';
+import { deliver } from './turns.ts';
 
 const HELD_FACTOR = 100;
 

@@ -1,11 +1,11 @@
 /** What the test helpers have done to each simulated message, and the checks that the logs agree with that. */
-import { must } from '../../base/errors/assert.js';
-import type { Leadership } from '../../kafka/broker/replication/leadership.js';
-import type { Replica } from '../../kafka/broker/replication/replica.js';
-import { readStoredRecords } from '../../kafka/protocol/stored-records.js';
-import { demand } from '../checks/violation.js';
-import { batchesOf } from './batches.js';
-import type { Instance } from './broker-world.js';
+import { must } from '../../base/errors/assert.ts';
+import type { Leadership } from '../../kafka/broker/replication/leadership.ts';
+import type { Replica } from '../../kafka/broker/replication/replica.ts';
+import { readStoredRecords } from '../../kafka/protocol/stored-records.ts';
+import { demand } from '../checks/violation.ts';
+import { batchesOf } from './batches.ts';
+import type { Instance } from './broker-world.ts';
 
 /** The retention time of messages and of tombstones. It is far longer than a run. */
 export const RETENTION_MS = 1_000_000_000;

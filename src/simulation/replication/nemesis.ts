@@ -1,18 +1,18 @@
 /** The faults of simulated brokers. Each one is undone later, at the latest when the faults end. */
-import { must, unreachable } from '../../base/errors/assert.js';
-import { topicIdOf } from '../../metadata/topic-id.js';
-import { drawChance, drawFraction, drawInteger, type Random } from '../../base/random/random.js';
-import { noteAction, repeat } from '../actions.js';
-import { changesDisk, FaultyDisk } from '../disk/faulty-disk.js';
-import { schedule } from '../event-queue.js';
-import { countFault } from '../faults.js';
-import { happened, log } from '../world.js';
-import { isQuiet, type BrokerWorld, type Instance, type Slot } from './broker-world.js';
-import { cutLink, linkAgain } from './links.js';
-import { LOG_FOLDER, startInstance } from './broker-lifecycle.js';
-import { BROKER_FAULTS, drawDelayMs, type BrokerFault } from './plan.js';
-import { endInstance, resumeInstance } from './turns.js';
-import { recordCommit, topicOf } from './watch.js';
+import { must, unreachable } from '../../base/errors/assert.ts';
+import { topicIdOf } from '../../metadata/topic-id.ts';
+import { drawChance, drawFraction, drawInteger, type Random } from '../../base/random/random.ts';
+import { noteAction, repeat } from '../actions.ts';
+import { changesDisk, FaultyDisk } from '../disk/faulty-disk.ts';
+import { schedule } from '../event-queue.ts';
+import { countFault } from '../faults.ts';
+import { happened, log } from '../world.ts';
+import { isQuiet, type BrokerWorld, type Instance, type Slot } from './broker-world.ts';
+import { cutLink, linkAgain } from './links.ts';
+import { LOG_FOLDER, startInstance } from './broker-lifecycle.ts';
+import { BROKER_FAULTS, drawDelayMs, type BrokerFault } from './plan.ts';
+import { endInstance, resumeInstance } from './turns.ts';
+import { recordCommit, topicOf } from './watch.ts';
 
 const MAX_CALLS = 30;
 const SLOW_FACTORS = [10, 100, 1000] as const;

@@ -2,20 +2,20 @@
  * One seed for the brokers' offset caches. A group's offset is committed, deleted and changed in transactions, while
  * clients fetch it from any broker. Each response must have been true at some moment since its request.
  */
-import { must } from '../../base/errors/assert.js';
-import { ErrorCode } from '../../kafka/protocol/error-codes.js';
-import { offsetFetch } from '../../kafka/protocol/schemas/groups.js';
-import type { ProducerEpoch } from '../../metadata/transactions/transaction.js';
-import { drawChance, drawInteger, type Random } from '../../base/random/random.js';
-import { noteAction, randomOf, repeat } from '../actions.js';
-import { demand, describeFailure, startCountingChecks } from '../checks/violation.js';
-import { happenNext } from '../event-queue.js';
-import { happened } from '../world.js';
-import { publish, startInstance } from './broker-lifecycle.js';
-import { createWorld, type BrokerWorld, type RunOptions } from './broker-world.js';
-import { ask, connectToAny } from './clients.js';
-import { drawReplicationPlan } from './plan.js';
-import type { ReplicationResult } from './replication.js';
+import { must } from '../../base/errors/assert.ts';
+import { ErrorCode } from '../../kafka/protocol/error-codes.ts';
+import { offsetFetch } from '../../kafka/protocol/schemas/groups.ts';
+import type { ProducerEpoch } from '../../metadata/transactions/transaction.ts';
+import { drawChance, drawInteger, type Random } from '../../base/random/random.ts';
+import { noteAction, randomOf, repeat } from '../actions.ts';
+import { demand, describeFailure, startCountingChecks } from '../checks/violation.ts';
+import { happenNext } from '../event-queue.ts';
+import { happened } from '../world.ts';
+import { publish, startInstance } from './broker-lifecycle.ts';
+import { createWorld, type BrokerWorld, type RunOptions } from './broker-world.ts';
+import { ask, connectToAny } from './clients.ts';
+import { drawReplicationPlan } from './plan.ts';
+import type { ReplicationResult } from './replication.ts';
 
 /** Selects a random sequence of its own. It is negative, so that it differs from all action numbers. */
 const OFFSETS_PURPOSE = -7;

@@ -1,5 +1,5 @@
 /** The random parameters of a seed for brokers: their number and topics, all delays, and the possible faults. */
-import { drawChance, drawFraction, drawInteger, type Random } from '../../base/random/random.js';
+import { drawChance, drawFraction, drawInteger, type Random } from '../../base/random/random.ts';
 
 export const BROKER_FAULTS = [
   'kill',

@@ -2,19 +2,19 @@
  * Simulated producers. An idempotent producer repeats unacknowledged batches, up to five in order. Any other sends each
  * batch once, whatever happens to it.
  */
-import { produce } from '../../kafka/protocol/schemas/records.js';
-import { ErrorCode } from '../../kafka/protocol/error-codes.js';
-import { must } from '../../base/errors/assert.js';
-import { drawChance, drawInteger, type Random } from '../../base/random/random.js';
-import { noteAction, repeat, type Action } from '../actions.js';
-import { demand } from '../checks/violation.js';
-import { happened, log } from '../world.js';
-import { batchOf, type KeyedMessage } from '../../kafka/protocol/records.js';
-import { drawMessages } from './batches.js';
-import { isQuiet, type BrokerWorld } from './broker-world.js';
-import { ask, connect, drawTarget, isOver, type Connection, type Target } from './clients.js';
-import { partitionKey } from '../../kafka/broker/log/partition-state.js';
-import { ledgerOf } from './watch.js';
+import { produce } from '../../kafka/protocol/schemas/records.ts';
+import { ErrorCode } from '../../kafka/protocol/error-codes.ts';
+import { must } from '../../base/errors/assert.ts';
+import { drawChance, drawInteger, type Random } from '../../base/random/random.ts';
+import { noteAction, repeat, type Action } from '../actions.ts';
+import { demand } from '../checks/violation.ts';
+import { happened, log } from '../world.ts';
+import { batchOf, type KeyedMessage } from '../../kafka/protocol/records.ts';
+import { drawMessages } from './batches.ts';
+import { isQuiet, type BrokerWorld } from './broker-world.ts';
+import { ask, connect, drawTarget, isOver, type Connection, type Target } from './clients.ts';
+import { partitionKey } from '../../kafka/broker/log/partition-state.ts';
+import { ledgerOf } from './watch.ts';
 
 interface Batch {
   readonly content: string;

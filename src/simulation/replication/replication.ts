@@ -3,37 +3,37 @@
  * which all replicas must become equal. The metadata is a plain state machine, since its own replication is tested
  * elsewhere.
  */
-import { must } from '../../base/errors/assert.js';
-import { deleteRecords } from '../../kafka/protocol/schemas/records.js';
-import type { PartitionInfo } from '../../metadata/model.js';
-import { randomOf } from '../actions.js';
+import { must } from '../../base/errors/assert.ts';
+import { deleteRecords } from '../../kafka/protocol/schemas/records.ts';
+import type { PartitionInfo } from '../../metadata/model.ts';
+import { randomOf } from '../actions.ts';
 import {
   demand,
   describeFailure,
   startCountingChecks,
   type CheckCounts,
   type SimulationFailure,
-} from '../checks/violation.js';
-import { happenNext } from '../event-queue.js';
-import { countFault, type FaultCounts } from '../faults.js';
-import { createWorld, type BrokerWorld, type RunOptions } from './broker-world.js';
-import { ask, connect } from './clients.js';
-import { createConsumer, startConsumers, type Consumer } from './consumers.js';
-import { linkAgain } from './links.js';
-import { LOG_FOLDER, publish, startInstance } from './broker-lifecycle.js';
-import { startBrokerNemesis, unfence } from './nemesis.js';
-import { drawReplicationPlan } from './plan.js';
-import { createProducer, startProducers, type Producer } from './producers.js';
-import { ShareGroup } from './share-group.js';
+} from '../checks/violation.ts';
+import { happenNext } from '../event-queue.ts';
+import { countFault, type FaultCounts } from '../faults.ts';
+import { createWorld, type BrokerWorld, type RunOptions } from './broker-world.ts';
+import { ask, connect } from './clients.ts';
+import { createConsumer, startConsumers, type Consumer } from './consumers.ts';
+import { linkAgain } from './links.ts';
+import { LOG_FOLDER, publish, startInstance } from './broker-lifecycle.ts';
+import { startBrokerNemesis, unfence } from './nemesis.ts';
+import { drawReplicationPlan } from './plan.ts';
+import { createProducer, startProducers, type Producer } from './producers.ts';
+import { ShareGroup } from './share-group.ts';
 import {
   checkTransactions,
   createTransactor,
   openTransactions,
   startTransactors,
   type Transactor,
-} from './transactors.js';
-import { resumeInstance } from './turns.js';
-import { checkInSync, keyOf, ledgerOf, replicaOf, watchReplicas } from './watch.js';
+} from './transactors.ts';
+import { resumeInstance } from './turns.ts';
+import { checkInSync, keyOf, ledgerOf, replicaOf, watchReplicas } from './watch.ts';
 
 export interface ReplicationOptions extends RunOptions {
   /** A share group reads the topics too. */

@@ -1,19 +1,19 @@
 /** A simulated share group. Several members read each partition, and accept, release, reject or forget its messages. */
-import { must } from '../../base/errors/assert.js';
-import { partitionKey, type PartitionKey } from '../../kafka/broker/log/partition-state.js';
-import { ownText } from '../../kafka/broker/settings/group-settings.js';
-import { Acknowledgement, type Acknowledged, type Range } from '../../kafka/broker/share/deliveries.js';
-import { CLOSING_EPOCH, OPENING_EPOCH } from '../../kafka/broker/share/share-sessions.js';
-import { ErrorCode } from '../../kafka/protocol/error-codes.js';
-import { shareAcknowledge, shareFetch } from '../../kafka/protocol/schemas/share-records.js';
-import { drawChance, drawInteger, type Random } from '../../base/random/random.js';
-import { repeat, type Action } from '../actions.js';
-import { happened } from '../world.js';
-import { isQuiet, type BrokerWorld } from './broker-world.js';
-import { ask, connect, isOver, type Connection, type Target } from './clients.js';
-import { deleteRetentionOf } from './plan.js';
-import { ShareLedger, type Exchange } from './share-ledger.js';
-import { keyOf, ledgerOf } from './watch.js';
+import { must } from '../../base/errors/assert.ts';
+import { partitionKey, type PartitionKey } from '../../kafka/broker/log/partition-state.ts';
+import { ownText } from '../../kafka/broker/settings/group-settings.ts';
+import { Acknowledgement, type Acknowledged, type Range } from '../../kafka/broker/share/deliveries.ts';
+import { CLOSING_EPOCH, OPENING_EPOCH } from '../../kafka/broker/share/share-sessions.ts';
+import { ErrorCode } from '../../kafka/protocol/error-codes.ts';
+import { shareAcknowledge, shareFetch } from '../../kafka/protocol/schemas/share-records.ts';
+import { drawChance, drawInteger, type Random } from '../../base/random/random.ts';
+import { repeat, type Action } from '../actions.ts';
+import { happened } from '../world.ts';
+import { isQuiet, type BrokerWorld } from './broker-world.ts';
+import { ask, connect, isOver, type Connection, type Target } from './clients.ts';
+import { deleteRetentionOf } from './plan.ts';
+import { ShareLedger, type Exchange } from './share-ledger.ts';
+import { keyOf, ledgerOf } from './watch.ts';
 
 const GROUP_ID = 'queue';
 const VERSION = 2;

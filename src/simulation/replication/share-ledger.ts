@@ -2,8 +2,8 @@
  * What the members of a share group have seen of one partition. They do not know when the leader has acted, only that
  * it was between their request and its response, so each check uses the bound that favours the leader.
  */
-import type { Range } from '../../kafka/broker/share/deliveries.js';
-import { demand } from '../checks/violation.js';
+import type { Range } from '../../kafka/broker/share/deliveries.ts';
+import { demand } from '../checks/violation.ts';
 
 /** One request. The epochs are those that its broker knew when it was sent, and when the response arrived. */
 export interface Exchange {

@@ -2,20 +2,20 @@
  * The metadata that all brokers follow: the production state machine without the nodes that replicate it. An operation
  * is applied as soon as it arrives, and each broker learns of the result at its own time.
  */
-import { assert } from '../../base/errors/assert.js';
-import type { OperationResult } from '../../metadata/operation-result.js';
-import { findGroup } from '../../metadata/groups/group-image.js';
-import { OffsetVersions } from '../../metadata/groups/offset-versions.js';
-import { findOffset } from '../../metadata/groups/offsets.js';
-import type { Image } from '../../metadata/image.js';
-import { createMetadataMachine } from '../../metadata/metadata-state-machine.js';
-import type { PartitionInfo } from '../../metadata/model.js';
-import type { OperationData, OperationType } from '../../metadata/operations.js';
-import { stepsToImage } from '../../metadata/watching/image-steps.js';
-import { ViewDraft } from '../../metadata/watching/view-draft.js';
-import { ViewImage } from '../../metadata/watching/view-image.js';
-import { NEWEST_RULES } from '../../base/versions/rules.js';
-import { NotYet } from '../../consensus/state-machine/state-machine.js';
+import { assert } from '../../base/errors/assert.ts';
+import type { OperationResult } from '../../metadata/operation-result.ts';
+import { findGroup } from '../../metadata/groups/group-image.ts';
+import { OffsetVersions } from '../../metadata/groups/offset-versions.ts';
+import { findOffset } from '../../metadata/groups/offsets.ts';
+import type { Image } from '../../metadata/image.ts';
+import { createMetadataMachine } from '../../metadata/metadata-state-machine.ts';
+import type { PartitionInfo } from '../../metadata/model.ts';
+import type { OperationData, OperationType } from '../../metadata/operations.ts';
+import { stepsToImage } from '../../metadata/watching/image-steps.ts';
+import { ViewDraft } from '../../metadata/watching/view-draft.ts';
+import { ViewImage } from '../../metadata/watching/view-image.ts';
+import { NEWEST_RULES } from '../../base/versions/rules.ts';
+import { NotYet } from '../../consensus/state-machine/state-machine.ts';
 
 export interface Proposed {
   readonly type: OperationType;

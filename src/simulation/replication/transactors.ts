@@ -3,22 +3,22 @@
  * committed or aborted. Two of them may share a transactional id, and fence each other. Readers of committed messages
  * must see a transaction whole or not at all, in agreement with the response to its producer.
  */
-import { must } from '../../base/errors/assert.js';
-import type { Api } from '../../kafka/protocol/api.js';
-import { initProducerId, produce } from '../../kafka/protocol/schemas/records.js';
-import { addPartitionsToTxn, endTxn } from '../../kafka/protocol/schemas/transactions.js';
-import { ErrorCode } from '../../kafka/protocol/error-codes.js';
-import type { Draft, Fields } from '../../kafka/protocol/fields.js';
-import { batchOf, type KeyedMessage } from '../../kafka/protocol/records.js';
-import type { ProducerEpoch } from '../../metadata/transactions/transaction.js';
-import { drawChance, drawInteger, type Random } from '../../base/random/random.js';
-import { noteAction, repeat, type Action } from '../actions.js';
-import { demand } from '../checks/violation.js';
-import { happened, log } from '../world.js';
-import { drawMessages } from './batches.js';
-import { isQuiet, type BrokerWorld } from './broker-world.js';
-import { ask, connect, connectToAny, drawTarget, isOver, type Connection, type Target } from './clients.js';
-import { deleteRetentionOf } from './plan.js';
+import { must } from '../../base/errors/assert.ts';
+import type { Api } from '../../kafka/protocol/api.ts';
+import { initProducerId, produce } from '../../kafka/protocol/schemas/records.ts';
+import { addPartitionsToTxn, endTxn } from '../../kafka/protocol/schemas/transactions.ts';
+import { ErrorCode } from '../../kafka/protocol/error-codes.ts';
+import type { Draft, Fields } from '../../kafka/protocol/fields.ts';
+import { batchOf, type KeyedMessage } from '../../kafka/protocol/records.ts';
+import type { ProducerEpoch } from '../../metadata/transactions/transaction.ts';
+import { drawChance, drawInteger, type Random } from '../../base/random/random.ts';
+import { noteAction, repeat, type Action } from '../actions.ts';
+import { demand } from '../checks/violation.ts';
+import { happened, log } from '../world.ts';
+import { drawMessages } from './batches.ts';
+import { isQuiet, type BrokerWorld } from './broker-world.ts';
+import { ask, connect, connectToAny, drawTarget, isOver, type Connection, type Target } from './clients.ts';
+import { deleteRetentionOf } from './plan.ts';
 
 interface Write {
   readonly target: Target;

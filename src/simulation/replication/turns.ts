@@ -2,13 +2,13 @@
  * The turns of a simulated broker, as in its thread: it processes everything that has arrived, and then sends its
  * messages. A crash during a disk call ends the broker in the middle of a turn.
  */
-import { drawChance } from '../../base/random/random.js';
-import { schedule } from '../event-queue.js';
-import { countFault } from '../faults.js';
-import { DiskCrash } from '../disk/faulty-disk.js';
-import { happened, log } from '../world.js';
-import type { BrokerWorld, Instance, Slot } from './broker-world.js';
-import { drawDelayMs } from './plan.js';
+import { drawChance } from '../../base/random/random.ts';
+import { schedule } from '../event-queue.ts';
+import { countFault } from '../faults.ts';
+import { DiskCrash } from '../disk/faulty-disk.ts';
+import { happened, log } from '../world.ts';
+import type { BrokerWorld, Instance, Slot } from './broker-world.ts';
+import { drawDelayMs } from './plan.ts';
 
 /** Delivers an input to this broker incarnation, after all earlier ones. Does nothing once it has ended. */
 export function deliver(world: BrokerWorld, instance: Instance, input: () => void): void {

@@ -1,16 +1,16 @@
 /** Checks the replicas of a broker after each input, and those in sync after each change of the metadata. */
-import { must } from '../../base/errors/assert.js';
-import type { PartitionLog } from '../../kafka/broker/log/partition-log.js';
-import { partitionKey, type PartitionKey } from '../../kafka/broker/log/partition-state.js';
-import type { Replica } from '../../kafka/broker/replication/replica.js';
-import type { PartitionInfo, TopicInfo } from '../../metadata/model.js';
-import { topicIdOf } from '../../metadata/topic-id.js';
-import type { ViewImage } from '../../metadata/watching/view-image.js';
-import { demand } from '../checks/violation.js';
-import { batchesOf, messagesIn, splitBatches, type Message } from './batches.js';
-import type { BrokerWorld, Instance, Slot } from './broker-world.js';
-import { mayBeGone, type LastMessage } from './last-messages.js';
-import { Ledger } from './ledger.js';
+import { must } from '../../base/errors/assert.ts';
+import type { PartitionLog } from '../../kafka/broker/log/partition-log.ts';
+import { partitionKey, type PartitionKey } from '../../kafka/broker/log/partition-state.ts';
+import type { Replica } from '../../kafka/broker/replication/replica.ts';
+import type { PartitionInfo, TopicInfo } from '../../metadata/model.ts';
+import { topicIdOf } from '../../metadata/topic-id.ts';
+import type { ViewImage } from '../../metadata/watching/view-image.ts';
+import { demand } from '../checks/violation.ts';
+import { batchesOf, messagesIn, splitBatches, type Message } from './batches.ts';
+import type { BrokerWorld, Instance, Slot } from './broker-world.ts';
+import { mayBeGone, type LastMessage } from './last-messages.ts';
+import { Ledger } from './ledger.ts';
 
 /** The last known state of a log. */
 interface Seen {

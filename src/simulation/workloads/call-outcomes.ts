@@ -1,6 +1,6 @@
 /** Counts the outcomes of a definition's simulated calls. A call that always throws leaves its code untested. */
-import type { Outcome } from '../../definitions/format.js';
-import { describeError } from './user-calls.js';
+import type { Outcome } from '../../definitions/format.ts';
+import { describeError } from './user-calls.ts';
 
 export interface CommandCounts {
   readonly successes: number;

@@ -1,5 +1,5 @@
 /** The callers' clock in one simulated run, which commands and queries see as `this.now`. */
-import type { Draw } from './user-options.js';
+import type { Draw } from './user-options.ts';
 
 /** The clock advances by less than this for most commands. */
 const SMALL_STEP_MS = 1_000;

@@ -1,15 +1,15 @@
 /** Words the failure of a definition: what has failed, the seed, the calls that show it, and only then any state. */
-import type { SimulationFailure } from '../checks/violation.js';
-import { minimize } from '../shrink.js';
-import { runCalls } from './one-replica.js';
+import type { SimulationFailure } from '../checks/violation.ts';
+import { minimize } from '../shrink.ts';
+import { runCalls } from './one-replica.ts';
 import {
   describeBreakingCalls,
   describeDivergingCall,
   findBreakingCalls,
   NOT_REPEATED,
-} from './user-breaking-calls.js';
-import { toSource, type CommandCall, type QueryCall, type SimulatedCall } from './user-calls.js';
-import type { DefinitionWorkload } from './user-definition.js';
+} from './user-breaking-calls.ts';
+import { toSource, type CommandCall, type QueryCall, type SimulatedCall } from './user-calls.ts';
+import type { DefinitionWorkload } from './user-definition.ts';
 
 export interface ExplainedFailure {
   readonly message: string;

@@ -1,8 +1,8 @@
 /** The options of `simulate()` for a defined state machine. Types only. */
-import type { ArgumentsOf, StateMachineDefinition } from '../../definitions/definition.js';
-import type { SimulatedCall } from './user-calls.js';
-import type { Draw } from './user-options.js';
-import type { CommittedCall } from './user-postconditions.js';
+import type { ArgumentsOf, StateMachineDefinition } from '../../definitions/definition.ts';
+import type { SimulatedCall } from './user-calls.ts';
+import type { Draw } from './user-options.ts';
+import type { CommittedCall } from './user-postconditions.ts';
 
 /** Each method describes a call, which the simulator makes later. */
 type Calls<All> = { readonly [Name in keyof All]: (...args: ArgumentsOf<All[Name]>) => Uint8Array };

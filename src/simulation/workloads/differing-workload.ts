@@ -1,9 +1,9 @@
 /** A state machine that is not deterministic on purpose: now and then, one run of an entry has its own result. */
-import { drawChance, drawInteger, type Random } from '../../base/random/random.js';
-import { createHashMemory } from '../../consensus/node/shared-hashes.js';
-import { EMPTY_STATE, Lineage } from '../checks/lineage.js';
-import { digestWorkload } from './digest-workload.js';
-import type { Workload, WorkloadMachine } from './workload.js';
+import { drawChance, drawInteger, type Random } from '../../base/random/random.ts';
+import { createHashMemory } from '../../consensus/node/shared-hashes.ts';
+import { EMPTY_STATE, Lineage } from '../checks/lineage.ts';
+import { digestWorkload } from './digest-workload.ts';
+import type { Workload, WorkloadMachine } from './workload.ts';
 
 /** The chance that a run of an entry differs. With 0, no replica may ever count as diverged. */
 const RATES = [0, 0.0003, 0.001, 0.004];

@@ -2,9 +2,9 @@
  * The smallest state machine: a digest of everything applied. Two states are equal exactly if the same operations were
  * applied in the same order. For runs that test only the consensus core and its storage.
  */
-import { drawInteger, type Random } from '../../base/random/random.js';
-import { digestBytes, EMPTY_DIGEST, extendDigest } from '../digest.js';
-import type { Workload, WorkloadMachine } from './workload.js';
+import { drawInteger, type Random } from '../../base/random/random.ts';
+import { digestBytes, EMPTY_DIGEST, extendDigest } from '../digest.ts';
+import type { Workload, WorkloadMachine } from './workload.ts';
 
 const MAXIMUM_BYTES = 120;
 const SNAPSHOT_BYTES = 300;

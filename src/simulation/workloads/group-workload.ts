@@ -3,9 +3,9 @@
  * joining client learns its member id or epoch, and a random operation cannot know it. It guesses, and is right now and
  * then.
  */
-import { drawChance, drawInteger, type Random } from '../../base/random/random.js';
-import { LEAVES } from '../../metadata/groups/consumer/consumer-input.js';
-import type { ConsumerHeartbeat, GroupOperationData } from '../../metadata/groups/operations.js';
+import { drawChance, drawInteger, type Random } from '../../base/random/random.ts';
+import { LEAVES } from '../../metadata/groups/consumer/consumer-input.ts';
+import type { ConsumerHeartbeat, GroupOperationData } from '../../metadata/groups/operations.ts';
 
 const TOPICS = ['a', 'b', 'c.d'];
 const PARTITIONS = 3;

@@ -2,21 +2,21 @@
  * The metadata as a workload: the production state machine, operations on a few brokers and topics, so that they affect
  * each other and some are refused, and the invariants of `src/metadata`.
  */
-import { must } from '../../base/errors/assert.js';
-import { drawChance, drawFraction, drawInteger, type Random } from '../../base/random/random.js';
-import { createController } from '../../metadata/controller/controller.js';
-import type { Image } from '../../metadata/image.js';
-import { checkImage, checkIndexes } from '../../metadata/invariants.js';
-import { createMetadataMachine, type MetadataMachine } from '../../metadata/metadata-state-machine.js';
-import type { ConfigChange, NewTopic } from '../../metadata/model.js';
-import type { OperationData, OperationType } from '../../metadata/operations.js';
-import type { TransactionOperationData } from '../../metadata/transactions/operations.js';
-import { NEWEST_RULES } from '../../base/versions/rules.js';
-import { demand } from '../checks/violation.js';
-import { FencedMembers } from '../fenced-members.js';
-import { GROUP_DATA, JOINED_AT } from './group-workload.js';
-import type { Plan } from '../plan.js';
-import type { Workload, WorkloadMachine } from './workload.js';
+import { must } from '../../base/errors/assert.ts';
+import { drawChance, drawFraction, drawInteger, type Random } from '../../base/random/random.ts';
+import { createController } from '../../metadata/controller/controller.ts';
+import type { Image } from '../../metadata/image.ts';
+import { checkImage, checkIndexes } from '../../metadata/invariants.ts';
+import { createMetadataMachine, type MetadataMachine } from '../../metadata/metadata-state-machine.ts';
+import type { ConfigChange, NewTopic } from '../../metadata/model.ts';
+import type { OperationData, OperationType } from '../../metadata/operations.ts';
+import type { TransactionOperationData } from '../../metadata/transactions/operations.ts';
+import { NEWEST_RULES } from '../../base/versions/rules.ts';
+import { demand } from '../checks/violation.ts';
+import { FencedMembers } from '../fenced-members.ts';
+import { GROUP_DATA, JOINED_AT } from './group-workload.ts';
+import type { Plan } from '../plan.ts';
+import type { Workload, WorkloadMachine } from './workload.ts';
 
 export const BROKERS = 6;
 const TOPICS = ['a', 'b', 'c.d', 'c_d', 'constructor'];

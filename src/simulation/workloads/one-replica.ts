@@ -1,10 +1,10 @@
 /** Runs a definition's calls on one replica. Most bugs need no fault, and this is faster than a simulated cluster. */
-import { createRandom, type Random } from '../../base/random/random.js';
-import { describeFailure, type SimulationFailure } from '../checks/violation.js';
-import { digestValue } from '../digest.js';
-import { isRefused } from './refused-calls.js';
-import { decodeCall, describeCall, toEntry, type HandlerCall, type SimulatedCall } from './user-calls.js';
-import type { DefinitionWorkload } from './user-definition.js';
+import { createRandom, type Random } from '../../base/random/random.ts';
+import { describeFailure, type SimulationFailure } from '../checks/violation.ts';
+import { digestValue } from '../digest.ts';
+import { isRefused } from './refused-calls.ts';
+import { decodeCall, describeCall, toEntry, type HandlerCall, type SimulatedCall } from './user-calls.ts';
+import type { DefinitionWorkload } from './user-definition.ts';
 
 /** Each sequence starts from the initial state, with other values. A small state is also cheap to check. */
 const SEQUENCE_LENGTHS = [20, 30, 40, 50, 60, 100, 150, 150, 150, 150, 150, 150];

@@ -1,8 +1,8 @@
 /** Applies a definition's `args` to simulated calls, on the caller's side. A refusal counts as a throw. */
-import { findRefusal } from '../../definitions/calls/arguments.js';
-import type { ArgumentOptions } from '../../definitions/definition.js';
-import { decodeRecord } from '../../definitions/format.js';
-import type { CallOutcomes } from './call-outcomes.js';
+import { findRefusal } from '../../definitions/calls/arguments.ts';
+import type { ArgumentOptions } from '../../definitions/definition.ts';
+import { decodeRecord } from '../../definitions/format.ts';
+import type { CallOutcomes } from './call-outcomes.ts';
 
 /** A simulated client must send something in place of a refused call. Every real call is longer than this one byte. */
 export const NO_CALL = [0];

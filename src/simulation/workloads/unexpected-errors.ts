@@ -1,10 +1,10 @@
 /** Tells an error that shows a bug from one with which a user's handler refuses a call. */
-import { attempt } from '../../base/errors/attempt.js';
-import { userFramesOf } from '../../base/errors/user-frames.js';
-import { isObject } from '../../base/input/objects.js';
-import { observeCalls } from '../../base/platform/constructor-calls.js';
-import type { Failure } from '../../definitions/format.js';
-import { withReplaced } from './user-globals.js';
+import { attempt } from '../../base/errors/attempt.ts';
+import { userFramesOf } from '../../base/errors/user-frames.ts';
+import { isObject } from '../../base/input/objects.ts';
+import { observeCalls } from '../../base/platform/constructor-calls.ts';
+import type { Failure } from '../../definitions/format.ts';
+import { withReplaced } from './user-globals.ts';
 
 /** The assertions are those of Node, Chai and Vitest, and of uvu. */
 const ALWAYS_BUGS = new Set(['ReferenceError', 'AssertionError', 'Assertion']);

@@ -1,6 +1,6 @@
 /** The warnings by which a passing simulation admits that it has not tested long times, or an upgrade. */
-import type { AnyDefinition } from '../../definitions/definition.js';
-import { versionOf } from '../../definitions/versions/versions.js';
+import type { AnyDefinition } from '../../definitions/definition.ts';
+import { versionOf } from '../../definitions/versions/versions.ts';
 
 interface Options {
   readonly stateMachine: AnyDefinition;

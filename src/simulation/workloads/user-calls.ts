@@ -1,8 +1,8 @@
 /** A definition's simulated calls as data, and as text. */
 import { inspect } from 'node:util';
 import { uneval } from 'devalue';
-import { userFramesOf } from '../../base/errors/user-frames.js';
-import { decodeRecord, decodeValue, encodeCall, type Failure, type Outcome } from '../../definitions/format.js';
+import { userFramesOf } from '../../base/errors/user-frames.ts';
+import { decodeRecord, decodeValue, encodeCall, type Failure, type Outcome } from '../../definitions/format.ts';
 
 /** A command with its `this.index` and `this.now`, a query, or the switch to another version. */
 export type SimulatedCall = { readonly index: number; readonly now: number } & (

@@ -1,6 +1,6 @@
 /** The clock and timers that a user's state machine sees in the simulator. */
-import { createRandom, drawFraction } from '../../base/random/random.js';
-import { createDate, readEntryClock } from '../../definitions/entry-globals.js';
+import { createRandom, drawFraction } from '../../base/random/random.ts';
+import { createDate, readEntryClock } from '../../definitions/entry-globals.ts';
 
 const RealDate = globalThis.Date;
 export const FIRST_UNIX_MS = RealDate.UTC(2030, 0, 1);

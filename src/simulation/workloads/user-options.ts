@@ -4,11 +4,11 @@
  */
 import { inspect } from 'node:util';
 import { isMap, isPromise } from 'node:util/types';
-import type { StateMachine } from '../../consensus/state-machine/state-machine.js';
-import { toBytes } from '../../consensus/state-machine/user-machine.js';
-import { invalid } from '../../base/errors/errors.js';
-import { drawChance, drawFraction, drawInteger, type Random } from '../../base/random/random.js';
-import { Violation } from '../checks/violation.js';
+import type { StateMachine } from '../../consensus/state-machine/state-machine.ts';
+import { toBytes } from '../../consensus/state-machine/user-machine.ts';
+import { invalid } from '../../base/errors/errors.ts';
+import { drawChance, drawFraction, drawInteger, type Random } from '../../base/random/random.ts';
+import { Violation } from '../checks/violation.ts';
 
 /** Random choices that depend only on the seed, and so are the same in every run. */
 export interface Draw {

@@ -1,9 +1,9 @@
 /** A definition's postconditions: conditions on one committed call, with the states before and after it. */
-import type { ArgumentsOf, Replica } from '../../definitions/definition.js';
-import { decodeValue, type Failure, type Outcome } from '../../definitions/format.js';
-import { describeFailure, Violation } from '../checks/violation.js';
-import { decodeCall, describeCall, describeOutcome, describeState } from './user-calls.js';
-import { listConditions, problemOf } from './user-options.js';
+import type { ArgumentsOf, Replica } from '../../definitions/definition.ts';
+import { decodeValue, type Failure, type Outcome } from '../../definitions/format.ts';
+import { describeFailure, Violation } from '../checks/violation.ts';
+import { decodeCall, describeCall, describeOutcome, describeState } from './user-calls.ts';
+import { listConditions, problemOf } from './user-options.ts';
 
 /** What a command has thrown, as an `Error` with its name, message, code and other fields. */
 type CommandError = Error & { readonly code?: string | number; readonly [field: string]: unknown };

@@ -1,11 +1,11 @@
 /** Runs the queries of a user's state machine, and compares their results between the machines of one simulation. */
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { isUint8Array } from 'node:util/types';
-import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.js';
-import { messageOf } from '../../base/errors/errors.js';
-import { createRandom, type Random } from '../../base/random/random.js';
-import { Violation } from '../checks/violation.js';
-import { withFixedInputs } from './user-globals.js';
+import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.ts';
+import { messageOf } from '../../base/errors/errors.ts';
+import { createRandom, type Random } from '../../base/random/random.ts';
+import { Violation } from '../checks/violation.ts';
+import { withFixedInputs } from './user-globals.ts';
 
 export type QueryOutcome = { readonly value: unknown } | { readonly error: string };
 

@@ -1,15 +1,15 @@
 /** Runs a list of calls on one replica, without the user's conditions. */
-import { DEFINED } from '../../consensus/state-machine/state-machine.js';
-import { must } from '../../base/errors/assert.js';
-import { messageOf } from '../../base/errors/errors.js';
-import { userFramesOf } from '../../base/errors/user-frames.js';
-import type { Replica } from '../../definitions/definition.js';
-import type { Outcome } from '../../definitions/format.js';
-import type { DefinedReplica } from '../../definitions/replica.js';
-import { Violation } from '../checks/violation.js';
-import { compareAcrossSwitch } from './user-stable-queries.js';
-import { toEntry, type HandlerCall, type SimulatedCall } from './user-calls.js';
-import { createSkewedDate, withReplaced } from './user-globals.js';
+import { DEFINED } from '../../consensus/state-machine/state-machine.ts';
+import { must } from '../../base/errors/assert.ts';
+import { messageOf } from '../../base/errors/errors.ts';
+import { userFramesOf } from '../../base/errors/user-frames.ts';
+import type { Replica } from '../../definitions/definition.ts';
+import type { Outcome } from '../../definitions/format.ts';
+import type { DefinedReplica } from '../../definitions/replica.ts';
+import { Violation } from '../checks/violation.ts';
+import { compareAcrossSwitch } from './user-stable-queries.ts';
+import { toEntry, type HandlerCall, type SimulatedCall } from './user-calls.ts';
+import { createSkewedDate, withReplaced } from './user-globals.ts';
 
 /** Creates a replica in the initial state of a version. Default: the newest. */
 export type CreateReplica = (version?: number) => DefinedReplica;

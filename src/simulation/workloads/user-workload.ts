@@ -1,14 +1,14 @@
 /** A user's own state machine as a workload, hosted in the same way as in a cluster. */
 import { isPromise } from 'node:util/types';
-import { invalid, messageOf } from '../../base/errors/errors.js';
-import { createRandom, drawChance, type Random } from '../../base/random/random.js';
-import type { ApplyContext, StateMachine } from '../../consensus/state-machine/state-machine.js';
-import { checkUserMachine, hostUserMachine } from '../../consensus/state-machine/user-machine.js';
-import { digestValue } from '../digest.js';
-import { createSkewedDate, watchTimers, withReplaced } from './user-globals.js';
-import { readGenerator, readInvariants, type UserOptions } from './user-options.js';
-import { QueryComparison, runQueries, type QueryOutcome } from './user-queries.js';
-import type { Workload, WorkloadMachine } from './workload.js';
+import { invalid, messageOf } from '../../base/errors/errors.ts';
+import { createRandom, drawChance, type Random } from '../../base/random/random.ts';
+import type { ApplyContext, StateMachine } from '../../consensus/state-machine/state-machine.ts';
+import { checkUserMachine, hostUserMachine } from '../../consensus/state-machine/user-machine.ts';
+import { digestValue } from '../digest.ts';
+import { createSkewedDate, watchTimers, withReplaced } from './user-globals.ts';
+import { readGenerator, readInvariants, type UserOptions } from './user-options.ts';
+import { QueryComparison, runQueries, type QueryOutcome } from './user-queries.ts';
+import type { Workload, WorkloadMachine } from './workload.ts';
 
 /** The share of the applied batches that a query follows on a single node. Each costs two snapshots. */
 const QUERY_RATE = 0.1;

@@ -2,12 +2,12 @@
  * What a simulated cluster replicates: a state machine, the operations that clients send to it, and the conditions that
  * must hold. Types only.
  */
-import type { Random } from '../../base/random/random.js';
-import type { Image } from '../../metadata/image.js';
-import type { HostedController } from '../../consensus/state-machine/hosted-controller.js';
-import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.js';
-import type { Lineage } from '../checks/lineage.js';
-import type { Plan } from '../plan.js';
+import type { Random } from '../../base/random/random.ts';
+import type { Image } from '../../metadata/image.ts';
+import type { HostedController } from '../../consensus/state-machine/hosted-controller.ts';
+import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.ts';
+import type { Lineage } from '../checks/lineage.ts';
+import type { Plan } from '../plan.ts';
 
 export interface Workload {
   /** Creates an empty state machine for one incarnation of a node. */

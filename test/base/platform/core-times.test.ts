@@ -1,7 +1,7 @@
 /** The wait for a core, as it is estimated on systems that do not report it. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { estimateCoreTimes } from '../../../src/base/platform/core-times.js';
+import { estimateCoreTimes } from '../../../src/base/platform/core-times.ts';
 
 const test = suite('the estimated wait for a core');
 const before = { ownMs: 1_000, idleMs: 5_000, busyMs: 7_000 };

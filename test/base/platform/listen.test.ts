@@ -4,15 +4,15 @@ import { connect, createServer, Server, type AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runBrokers } from '../../../src/cli/up/run-brokers.js';
-import { cannotListen } from '../../../src/kafka/broker/endpoints.js';
-import { listen } from '../../../src/base/platform/listen.js';
-import { startService } from '../../../src/service/service.js';
-import { codeOf } from '../../../src/base/errors/system-errors.js';
-import { withCluster } from '../../support/clusters.js';
-import { ask, metadata } from '../../support/kafka/kafka-client.js';
-import { openPort } from '../../support/kafka/listeners.js';
-import { findFreePorts } from '../../../bench/peers/free-ports.js';
+import { runBrokers } from '../../../src/cli/up/run-brokers.ts';
+import { cannotListen } from '../../../src/kafka/broker/endpoints.ts';
+import { listen } from '../../../src/base/platform/listen.ts';
+import { startService } from '../../../src/service/service.ts';
+import { codeOf } from '../../../src/base/errors/system-errors.ts';
+import { withCluster } from '../../support/clusters.ts';
+import { ask, metadata } from '../../support/kafka/kafka-client.ts';
+import { openPort } from '../../support/kafka/listeners.ts';
+import { findFreePorts } from '../../../bench/peers/free-ports.ts';
 
 const test = suite('listening');
 

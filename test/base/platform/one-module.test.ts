@@ -7,7 +7,7 @@ import {
   listTrackedFiles,
   readProjectFile,
   repositoryRoot,
-} from '../../support/project/repository.js';
+} from '../../support/project/repository.ts';
 
 const test = suite('differences between systems');
 

@@ -7,8 +7,8 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { mainFile } from '../../support/cli/command.js';
-import { runProgram } from '../../support/project/installed-package.js';
+import { mainFile } from '../../support/cli/command.ts';
+import { runProgram } from '../../support/project/installed-package.ts';
 
 const test = suite('proxies');
 

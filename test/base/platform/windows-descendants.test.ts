@@ -1,7 +1,7 @@
 /** Which processes count as those of a command on Windows, where ids are soon used again. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { followFamily, parseListing, type Relative } from '../../../src/base/platform/windows-descendants.js';
+import { followFamily, parseListing, type Relative } from '../../../src/base/platform/windows-descendants.ts';
 
 const test = suite('descendants on Windows');
 

@@ -9,9 +9,9 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { eventually } from '../../support/deadline.js';
-import { isRunning } from '../../support/runtime/processes.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
+import { eventually } from '../../support/deadline.ts';
+import { isRunning } from '../../support/runtime/processes.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
 
 const test = suite('the guard on Windows');
 

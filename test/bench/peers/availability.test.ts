@@ -3,10 +3,10 @@ import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isMet, reachedText } from '../../../bench/report/figure.js';
-import { findProgram, importInstalled, notInstalled } from '../../../bench/peers/availability.js';
-import { measureEtcd } from '../../../bench/peers/etcd.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
+import { isMet, reachedText } from '../../../bench/report/figure.ts';
+import { findProgram, importInstalled, notInstalled } from '../../../bench/peers/availability.ts';
+import { measureEtcd } from '../../../bench/peers/etcd.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
 
 const availability = suite('availability of peers');
 

@@ -5,9 +5,9 @@ import fs from 'node:fs';
 import { createServer } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { findFreePorts } from '../../../bench/peers/free-ports.js';
-import { ServerProcesses, untilListening } from '../../../bench/peers/server-processes.js';
-import { eventually, withDeadline } from '../../support/deadline.js';
+import { findFreePorts } from '../../../bench/peers/free-ports.ts';
+import { ServerProcesses, untilListening } from '../../../bench/peers/server-processes.ts';
+import { eventually, withDeadline } from '../../support/deadline.ts';
 
 const test = suite('server processes');
 const waiting = 'setInterval(() => {}, 1e6);';

@@ -1,9 +1,9 @@
 /** The figures made of runs of Conclave and of a peer. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runClosedLoop } from '../../../bench/load/closed-loop.js';
-import { detailText, isMet } from '../../../bench/report/figure.js';
-import { compareRates, type Run } from '../../../bench/peers/side-by-side.js';
+import { runClosedLoop } from '../../../bench/load/closed-loop.ts';
+import { detailText, isMet } from '../../../bench/report/figure.ts';
+import { compareRates, type Run } from '../../../bench/peers/side-by-side.ts';
 
 const test = suite('side by side');
 const anyRun = await runClosedLoop(1, 1, () => Promise.resolve());

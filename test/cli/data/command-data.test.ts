@@ -7,11 +7,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runCommand, startCommand } from '../../support/cli/command.js';
-import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
-import { incarnationOf } from '../../support/storage/data-dirs.js';
-import { assertFailure, ONE_BROKER, summaryOf, writeTopics, type Summary } from '../command-runs.js';
-import { isInFull } from '../../support/in-full.js';
+import { runCommand, startCommand } from '../../support/cli/command.ts';
+import { printedInProcess, runInProcess } from '../../support/cli/in-process.ts';
+import { incarnationOf } from '../../support/storage/data-dirs.ts';
+import { assertFailure, ONE_BROKER, summaryOf, writeTopics, type Summary } from '../command-runs.ts';
+import { isInFull } from '../../support/in-full.ts';
 
 const test = suite('command on data folders');
 

@@ -7,14 +7,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readImportFile } from '../../../src/cli/input/import-file.js';
-import { readKafkaTopics, readKcatMetadata, readMetadata, startCluster } from '../../../src/index.js';
-import { registerBrokers } from '../../support/clusters.js';
-import { startCommand } from '../../support/cli/command.js';
-import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
-import { KCAT, topic } from '../../support/kafka/import-files.js';
-import { isInFull } from '../../support/in-full.js';
-import { MANY_TOPICS } from '../../support/kafka/many-topics.js';
+import { readImportFile } from '../../../src/cli/input/import-file.ts';
+import { readKafkaTopics, readKcatMetadata, readMetadata, startCluster } from '../../../src/index.ts';
+import { registerBrokers } from '../../support/clusters.ts';
+import { startCommand } from '../../support/cli/command.ts';
+import { printedInProcess, runInProcess } from '../../support/cli/in-process.ts';
+import { KCAT, topic } from '../../support/kafka/import-files.ts';
+import { isInFull } from '../../support/in-full.ts';
+import { MANY_TOPICS } from '../../support/kafka/many-topics.ts';
 
 const test = suite('import and export');
 

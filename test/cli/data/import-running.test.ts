@@ -3,12 +3,12 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packageVersion } from '../../../src/base/versions/package-version.js';
-import { readKcatMetadata, startCluster, type Cluster } from '../../../src/index.js';
-import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { KCAT, topic } from '../../support/kafka/import-files.js';
-import { withService } from '../../support/service/service.js';
+import { packageVersion } from '../../../src/base/versions/package-version.ts';
+import { readKcatMetadata, startCluster, type Cluster } from '../../../src/index.ts';
+import { printedInProcess, runInProcess } from '../../support/cli/in-process.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { KCAT, topic } from '../../support/kafka/import-files.ts';
+import { withService } from '../../support/service/service.ts';
 
 const test = suite('import and export of a running cluster');
 

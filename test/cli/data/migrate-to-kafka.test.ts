@@ -8,17 +8,17 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { APIS } from '../../../src/kafka/broker/apis/handlers.js';
-import { startCluster, type Cluster } from '../../../src/index.js';
-import { FrameAssembler } from '../../../src/kafka/protocol/frame-assembler.js';
-import { readRequest, writeResponse } from '../../../src/kafka/protocol/frames.js';
-import { withCluster } from '../../support/clusters.js';
-import { startCommand } from '../../support/cli/command.js';
-import { runInProcess } from '../../support/cli/in-process.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { eventually } from '../../support/deadline.js';
-import { isInFull } from '../../support/in-full.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { APIS } from '../../../src/kafka/broker/apis/handlers.ts';
+import { startCluster, type Cluster } from '../../../src/index.ts';
+import { FrameAssembler } from '../../../src/kafka/protocol/frame-assembler.ts';
+import { readRequest, writeResponse } from '../../../src/kafka/protocol/frames.ts';
+import { withCluster } from '../../support/clusters.ts';
+import { startCommand } from '../../support/cli/command.ts';
+import { runInProcess } from '../../support/cli/in-process.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { eventually } from '../../support/deadline.ts';
+import { isInFull } from '../../support/in-full.ts';
 
 const test = suite('migration to Kafka from the command line');
 

@@ -4,10 +4,10 @@ import { chmodSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { registerBrokers, withCluster } from '../../support/clusters.js';
-import { mainFile } from '../../support/cli/command.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { KCAT } from '../../support/kafka/import-files.js';
+import { registerBrokers, withCluster } from '../../support/clusters.ts';
+import { mainFile } from '../../support/cli/command.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { KCAT } from '../../support/kafka/import-files.ts';
 
 const test = suite('read-only folders');
 

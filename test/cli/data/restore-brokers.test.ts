@@ -4,13 +4,13 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runCommand, startCommand } from '../../support/cli/command.js';
-import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
-import { withUp } from '../../support/cli/up.js';
-import { withCluster } from '../../support/clusters.js';
-import { readCodeBlocks } from '../../support/project/pages.js';
-import { readProjectFile } from '../../support/project/repository.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
+import { runCommand, startCommand } from '../../support/cli/command.ts';
+import { printedInProcess, runInProcess } from '../../support/cli/in-process.ts';
+import { withUp } from '../../support/cli/up.ts';
+import { withCluster } from '../../support/clusters.ts';
+import { readCodeBlocks } from '../../support/project/pages.ts';
+import { readProjectFile } from '../../support/project/repository.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
 
 const test = suite('the restore of a cluster with brokers');
 const OPTIONS = { nodes: 1, brokers: 1, schemaRegistry: true, proposalTimeoutMs: 60_000 };

@@ -1,7 +1,7 @@
 /** How an import shares requests among its topics. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { batchTopics } from '../../../src/cli/data/topic-batches.js';
+import { batchTopics } from '../../../src/cli/data/topic-batches.ts';
 
 const test = suite('import: batches of topics');
 

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { getProperties } from 'properties-file';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readUpConfig } from '../../../src/cli/up/up-config.js';
-import { BrokerPlans } from '../../../src/cluster/kafka/options/broker-plans.js';
-import { SettingReader } from '../../../src/cluster/kafka/options/setting-reader.js';
+import { readUpConfig } from '../../../src/cli/up/up-config.ts';
+import { BrokerPlans } from '../../../src/cluster/kafka/options/broker-plans.ts';
+import { SettingReader } from '../../../src/cluster/kafka/options/setting-reader.ts';
 
 const test = suite('variables of images');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-variables-'));

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readClientSecurity } from '../../../src/cli/input/client-properties.js';
-import { readProperties } from '../../../src/cli/input/properties-file.js';
-import { keptFiles } from '../../../src/base/input/kept-files.js';
+import { readClientSecurity } from '../../../src/cli/input/client-properties.ts';
+import { readProperties } from '../../../src/cli/input/properties-file.ts';
+import { keptFiles } from '../../../src/base/input/kept-files.ts';
 
 const test = suite('properties files');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-properties-'));

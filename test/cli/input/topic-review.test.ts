@@ -3,10 +3,10 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readImportFile, type WantedTopic } from '../../../src/cli/input/import-file.js';
-import { reviewInternalTopics, withDefaults, type BrokerDefaults } from '../../../src/cli/input/topic-review.js';
-import { differencesFrom } from '../../../src/cli/up/provision.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
+import { readImportFile, type WantedTopic } from '../../../src/cli/input/import-file.ts';
+import { reviewInternalTopics, withDefaults, type BrokerDefaults } from '../../../src/cli/input/topic-review.ts';
+import { differencesFrom } from '../../../src/cli/up/provision.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
 
 const test = suite('the review of a topic file');
 const INTERNAL = ['__consumer_offsets', '__transaction_state', '__share_group_state'];

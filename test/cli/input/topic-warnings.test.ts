@@ -3,8 +3,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { mainFile, runCommand } from '../../support/cli/command.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
+import { mainFile, runCommand } from '../../support/cli/command.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
 
 const test = suite('the warnings of a topic file');
 const resourceOf = (name: string): string =>

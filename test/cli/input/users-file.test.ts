@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readUsers } from '../../../src/cli/input/users-file.js';
+import { readUsers } from '../../../src/cli/input/users-file.ts';
 
 const test = suite('files of users');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-users-'));

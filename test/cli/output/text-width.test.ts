@@ -1,9 +1,9 @@
 /** Widths of texts and tables on a terminal. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { coloursFor } from '../../../src/cli/output/screen.js';
-import { table } from '../../../src/cli/output/tables.js';
-import { cutText, textWidth } from '../../../src/cli/output/text-width.js';
+import { coloursFor } from '../../../src/cli/output/screen.ts';
+import { table } from '../../../src/cli/output/tables.ts';
+import { cutText, textWidth } from '../../../src/cli/output/text-width.ts';
 
 const test = suite('text width');
 

@@ -1,16 +1,16 @@
 /** The text that the command prints: tables, durations, colours, spinner. Fake screens, no cluster. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { describeError, exitCodeOf, remark, usageError } from '../../../src/cli/errors.js';
-import { describeStatus } from '../../../src/cli/output/event-lines.js';
-import { logWriter } from '../../../src/cli/output/log-lines.js';
-import { createProgress } from '../../../src/cli/output/progress.js';
-import { rackOf } from '../../../src/cli/up/provision.js';
-import { coloursFor, type Screen, screenOf } from '../../../src/cli/output/screen.js';
-import { formatBytes, formatDuration, formatTime, nodeTable, topicTable } from '../../../src/cli/output/tables.js';
-import { ClusterError, defaultTopicConfig } from '../../../src/index.js';
-import { printableJson } from '../../../src/base/text/printable.js';
-import type { ClusterStatus, NodeStatus, TopicInfo } from '../../../src/index.js';
+import { describeError, exitCodeOf, remark, usageError } from '../../../src/cli/errors.ts';
+import { describeStatus } from '../../../src/cli/output/event-lines.ts';
+import { logWriter } from '../../../src/cli/output/log-lines.ts';
+import { createProgress } from '../../../src/cli/output/progress.ts';
+import { rackOf } from '../../../src/cli/up/provision.ts';
+import { coloursFor, type Screen, screenOf } from '../../../src/cli/output/screen.ts';
+import { formatBytes, formatDuration, formatTime, nodeTable, topicTable } from '../../../src/cli/output/tables.ts';
+import { ClusterError, defaultTopicConfig } from '../../../src/index.ts';
+import { printableJson } from '../../../src/base/text/printable.ts';
+import type { ClusterStatus, NodeStatus, TopicInfo } from '../../../src/index.ts';
 
 const test = suite('text');
 

@@ -2,13 +2,13 @@
 import { Validator } from '@cfworker/json-schema';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../src/index.js';
-import { startService, type Service } from '../../../src/service/service.js';
-import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
-import { hotel, HOTEL_MODULE } from '../../support/machines/hotel-machine.js';
-import { seats, SEATS_MODULE } from '../../support/machines/seats-machine.js';
-import { startTestCluster, withCluster } from '../../support/clusters.js';
-import { ask, servableOf, withService } from '../../support/service/service.js';
+import type { Cluster } from '../../../src/index.ts';
+import { startService, type Service } from '../../../src/service/service.ts';
+import { printedInProcess, runInProcess } from '../../support/cli/in-process.ts';
+import { hotel, HOTEL_MODULE } from '../../support/machines/hotel-machine.ts';
+import { seats, SEATS_MODULE } from '../../support/machines/seats-machine.ts';
+import { startTestCluster, withCluster } from '../../support/clusters.ts';
+import { ask, servableOf, withService } from '../../support/service/service.ts';
 
 const test = suite('calls with declared arguments');
 

@@ -4,13 +4,13 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../src/index.js';
-import { serve } from '../../../src/service/serve.js';
-import { startCommand } from '../../support/cli/command.js';
-import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
-import { withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import { ask, withService } from '../../support/service/service.js';
+import type { Cluster } from '../../../src/index.ts';
+import { serve } from '../../../src/service/serve.ts';
+import { startCommand } from '../../support/cli/command.ts';
+import { printedInProcess, runInProcess } from '../../support/cli/in-process.ts';
+import { withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import { ask, withService } from '../../support/service/service.ts';
 
 const test = suite('chaos and disturb-calls');
 

@@ -1,9 +1,9 @@
 /** Server-sent events assembled from pieces, and events of a cluster as lines of text. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { clusterLine, metadataLines, statusLine, type ChangedRecord } from '../../../src/cli/output/event-lines.js';
-import { readEvents, type ServerEvent } from '../../../src/cli/remote/event-stream.js';
-import { defaultTopicConfig, type ClusterEvent, type ClusterStatus } from '../../../src/index.js';
+import { clusterLine, metadataLines, statusLine, type ChangedRecord } from '../../../src/cli/output/event-lines.ts';
+import { readEvents, type ServerEvent } from '../../../src/cli/remote/event-stream.ts';
+import { defaultTopicConfig, type ClusterEvent, type ClusterStatus } from '../../../src/index.ts';
 
 const test = suite('event stream');
 

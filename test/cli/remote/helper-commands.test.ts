@@ -1,12 +1,12 @@
 /** The test helpers as commands: each one has its effect on a real cluster. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../src/index.js';
-import { startTestCluster } from '../../support/clusters.js';
-import { startService, type Service } from '../../../src/service/service.js';
-import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
-import { ask, metadata } from '../../support/kafka/kafka-client.js';
-import { packageVersion } from '../../../src/base/versions/package-version.js';
+import type { Cluster } from '../../../src/index.ts';
+import { startTestCluster } from '../../support/clusters.ts';
+import { startService, type Service } from '../../../src/service/service.ts';
+import { printedInProcess, runInProcess } from '../../support/cli/in-process.ts';
+import { ask, metadata } from '../../support/kafka/kafka-client.ts';
+import { packageVersion } from '../../../src/base/versions/package-version.ts';
 
 const test = suite('helpers on the command line');
 

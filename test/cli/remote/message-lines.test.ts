@@ -2,7 +2,7 @@
 import { Readable } from 'node:stream';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { messagesIn, type LineForm } from '../../../src/cli/remote/message-lines.js';
+import { messagesIn, type LineForm } from '../../../src/cli/remote/message-lines.ts';
 
 const test = suite('lines of messages');
 const KEYED = { keyDelimiter: Buffer.from(':'), tombstone: true } as const;

@@ -6,14 +6,14 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { formatMessage, parseOutputFormat, type OutputFormat } from '../../../src/cli/remote/message-formats.js';
-import { packageVersion } from '../../../src/base/versions/package-version.js';
-import type { Cluster } from '../../../src/index.js';
-import { startTestCluster } from '../../support/clusters.js';
-import { startService, type Service } from '../../../src/service/service.js';
-import { complaintOf } from '../../support/cli/canned-remote.js';
-import { mainFile, runCommand, startCommand } from '../../support/cli/command.js';
-import { openTransaction } from '../../support/kafka/open-transaction.js';
+import { formatMessage, parseOutputFormat, type OutputFormat } from '../../../src/cli/remote/message-formats.ts';
+import { packageVersion } from '../../../src/base/versions/package-version.ts';
+import type { Cluster } from '../../../src/index.ts';
+import { startTestCluster } from '../../support/clusters.ts';
+import { startService, type Service } from '../../../src/service/service.ts';
+import { complaintOf } from '../../support/cli/canned-remote.ts';
+import { mainFile, runCommand, startCommand } from '../../support/cli/command.ts';
+import { openTransaction } from '../../support/kafka/open-transaction.ts';
 
 const test = suite('messages on the command line');
 

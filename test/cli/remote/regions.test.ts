@@ -1,9 +1,9 @@
 /** Regions in the verbs for a running cluster. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { printedInProcess } from '../../support/cli/in-process.js';
-import { withCluster } from '../../support/clusters.js';
-import { ask, codeIn, withService } from '../../support/service/service.js';
+import { printedInProcess } from '../../support/cli/in-process.ts';
+import { withCluster } from '../../support/clusters.ts';
+import { ask, codeIn, withService } from '../../support/service/service.ts';
 
 const test = suite('regions of a running cluster');
 

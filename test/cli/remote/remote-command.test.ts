@@ -4,13 +4,13 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packageVersion } from '../../../src/base/versions/package-version.js';
-import { cannedAnswers, HEALTHY } from '../../support/cli/canned-cluster.js';
-import { runCommand, startCommand } from '../../support/cli/command.js';
-import { runInProcess } from '../../support/cli/in-process.js';
-import { eventually, withDeadline } from '../../support/deadline.js';
-import { fakeService, tellError, type Answering, type FakeService } from '../../support/cli/fake-service.js';
-import { assertFailure } from '../command-runs.js';
+import { packageVersion } from '../../../src/base/versions/package-version.ts';
+import { cannedAnswers, HEALTHY } from '../../support/cli/canned-cluster.ts';
+import { runCommand, startCommand } from '../../support/cli/command.ts';
+import { runInProcess } from '../../support/cli/in-process.ts';
+import { eventually, withDeadline } from '../../support/deadline.ts';
+import { fakeService, tellError, type Answering, type FakeService } from '../../support/cli/fake-service.ts';
+import { assertFailure } from '../command-runs.ts';
 
 const test = suite('remote command');
 

@@ -1,9 +1,9 @@
 /** The verbs for a running cluster: their arguments, the requests that they send, and which arguments are refused. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseCommandLine } from '../../../src/cli/command-line.js';
-import { cannedAnswers } from '../../support/cli/canned-cluster.js';
-import { complaintOf, parseVerb, runVerb } from '../../support/cli/canned-remote.js';
+import { parseCommandLine } from '../../../src/cli/command-line.ts';
+import { cannedAnswers } from '../../support/cli/canned-cluster.ts';
+import { complaintOf, parseVerb, runVerb } from '../../support/cli/canned-remote.ts';
 
 const test = suite('remote requests');
 

@@ -1,11 +1,11 @@
 /** The verbs for a running cluster: their output for a canned answer. No process, no port. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { isUnderReplicated } from '../../../src/cli/output/partition-table.js';
-import type { PartitionInfo } from '../../../src/index.js';
-import { cannedAnswers } from '../../support/cli/canned-cluster.js';
-import { runVerb } from '../../support/cli/canned-remote.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { isUnderReplicated } from '../../../src/cli/output/partition-table.ts';
+import type { PartitionInfo } from '../../../src/index.ts';
+import { cannedAnswers } from '../../support/cli/canned-cluster.ts';
+import { runVerb } from '../../support/cli/canned-remote.ts';
 
 const test = suite('remote verbs');
 

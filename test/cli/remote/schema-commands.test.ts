@@ -7,13 +7,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseCommandLine } from '../../../src/cli/command-line.js';
-import { describeError, exitCodeOf } from '../../../src/cli/errors.js';
-import type { RemoteRequest } from '../../../src/cli/remote/verbs.js';
-import { workRemote } from '../../../src/cli/remote/work-remote.js';
-import { mainFile, runCommand, startCommand } from '../../support/cli/command.js';
-import { folderOf, note, price, PROJECT, record, SUBJECTS } from '../../support/registry/schema-project.js';
-import { assertFailure } from '../command-runs.js';
+import { parseCommandLine } from '../../../src/cli/command-line.ts';
+import { describeError, exitCodeOf } from '../../../src/cli/errors.ts';
+import type { RemoteRequest } from '../../../src/cli/remote/verbs.ts';
+import { workRemote } from '../../../src/cli/remote/work-remote.ts';
+import { mainFile, runCommand, startCommand } from '../../support/cli/command.ts';
+import { folderOf, note, price, PROJECT, record, SUBJECTS } from '../../support/registry/schema-project.ts';
+import { assertFailure } from '../command-runs.ts';
 
 const test = suite('schemas from files');
 

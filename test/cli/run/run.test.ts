@@ -10,16 +10,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { findProgram } from '../../../bench/peers/availability.js';
-import { fillVariables } from '../../../src/cli/run/address-templates.js';
-import { startChild } from '../../../src/cli/run/child.js';
-import { parseCommandLine } from '../../../src/cli/command-line.js';
-import { describeError, exitCodeOf } from '../../../src/cli/errors.js';
-import type { RunRequest } from '../../../src/cli/run/run-command.js';
-import { mainFile, runCommand, startCommand } from '../../support/cli/command.js';
-import { eventually } from '../../support/deadline.js';
-import { isInFull } from '../../support/in-full.js';
-import { isRunning } from '../../support/runtime/processes.js';
+import { findProgram } from '../../../bench/peers/availability.ts';
+import { fillVariables } from '../../../src/cli/run/address-templates.ts';
+import { startChild } from '../../../src/cli/run/child.ts';
+import { parseCommandLine } from '../../../src/cli/command-line.ts';
+import { describeError, exitCodeOf } from '../../../src/cli/errors.ts';
+import type { RunRequest } from '../../../src/cli/run/run-command.ts';
+import { mainFile, runCommand, startCommand } from '../../support/cli/command.ts';
+import { eventually } from '../../support/deadline.ts';
+import { isInFull } from '../../support/in-full.ts';
+import { isRunning } from '../../support/runtime/processes.ts';
 
 const test = suite('conclave run');
 

@@ -5,13 +5,13 @@
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseCommandLine } from '../../../src/cli/command-line.js';
-import { connectStateMachine } from '../../../src/index.js';
-import { printed } from '../../support/cli/command.js';
-import { withUp } from '../../support/cli/up.js';
-import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
-import { ask, codeIn, withService } from '../../support/service/service.js';
-import { v1 } from '../../support/machines/till.js';
+import { parseCommandLine } from '../../../src/cli/command-line.ts';
+import { connectStateMachine } from '../../../src/index.ts';
+import { printed } from '../../support/cli/command.ts';
+import { withUp } from '../../support/cli/up.ts';
+import { onEtcd } from '../../support/etcd/stores-in-etcd.ts';
+import { ask, codeIn, withService } from '../../support/service/service.ts';
+import { v1 } from '../../support/machines/till.ts';
 
 const test = suite('up for applications');
 const withEtcd = onEtcd(test, 'the calls of an outdated replica', { size: 1 });

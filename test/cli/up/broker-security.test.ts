@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { Kafka, logLevel, type KafkaJSAggregateError } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { readSecurity, securityFiles } from '../../../src/cli/up/broker-security.js';
-import { keptFiles } from '../../../src/base/input/kept-files.js';
-import { makeCertificates, opensslProgram } from '../../support/kafka/certificates.js';
-import { startCommand } from '../../support/cli/command.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { readSecurity, securityFiles } from '../../../src/cli/up/broker-security.ts';
+import { keptFiles } from '../../../src/base/input/kept-files.ts';
+import { makeCertificates, opensslProgram } from '../../support/kafka/certificates.ts';
+import { startCommand } from '../../support/cli/command.ts';
 
 const test = suite('security of the brokers of up');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-security-'));

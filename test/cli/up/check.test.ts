@@ -1,11 +1,11 @@
 /** The failover check of `--check` on a made-up cluster that loses data: which differences it must report. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checkFailover, type CheckReport, type Subject } from '../../../src/cli/up/check.js';
-import { createProgress } from '../../../src/cli/output/progress.js';
-import { coloursFor } from '../../../src/cli/output/screen.js';
-import { summaryText } from '../../../src/cli/up/up-check.js';
-import type { BrokerInfo, TopicInfo } from '../../../src/index.js';
+import { checkFailover, type CheckReport, type Subject } from '../../../src/cli/up/check.ts';
+import { createProgress } from '../../../src/cli/output/progress.ts';
+import { coloursFor } from '../../../src/cli/output/screen.ts';
+import { summaryText } from '../../../src/cli/up/up-check.ts';
+import type { BrokerInfo, TopicInfo } from '../../../src/index.ts';
 
 const test = suite('check');
 

@@ -10,9 +10,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { mainFile, runCommand, type CommandResult } from '../../support/cli/command.js';
-import { eventually } from '../../support/deadline.js';
-import { roundTrip } from '../../support/kafka/listeners.js';
+import { mainFile, runCommand, type CommandResult } from '../../support/cli/command.ts';
+import { eventually } from '../../support/deadline.ts';
+import { roundTrip } from '../../support/kafka/listeners.ts';
 
 const test = suite('up --detach and down');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-'));

@@ -1,11 +1,11 @@
 /** `conclave up --election-timeout`, and the flags of regions, which change its default. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseCommandLine } from '../../../src/cli/command-line.js';
-import { clusterOptions } from '../../../src/cli/up/start-nodes.js';
-import type { NodesRequest } from '../../../src/cli/up/up-command.js';
-import { resolveKafkaOptions } from '../../../src/cluster/kafka/options/kafka-options.js';
-import type { ResolvedOptions } from '../../../src/cluster/options/options.js';
+import { parseCommandLine } from '../../../src/cli/command-line.ts';
+import { clusterOptions } from '../../../src/cli/up/start-nodes.ts';
+import type { NodesRequest } from '../../../src/cli/up/up-command.ts';
+import { resolveKafkaOptions } from '../../../src/cluster/kafka/options/kafka-options.ts';
+import type { ResolvedOptions } from '../../../src/cluster/options/options.ts';
 
 const test = suite('up --election-timeout');
 

@@ -6,11 +6,11 @@
 import { writeFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { makeCertificates, opensslProgram, type Certificates } from '../../support/kafka/certificates.js';
-import { runCommand, startCommand } from '../../support/cli/command.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../../support/etcd/etcd-cluster.js';
-import { enableUsersInEtcd, refusedInEtcd } from '../../support/etcd/etcd-gateway.js';
+import { makeCertificates, opensslProgram, type Certificates } from '../../support/kafka/certificates.ts';
+import { runCommand, startCommand } from '../../support/cli/command.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../../support/etcd/etcd-cluster.ts';
+import { enableUsersInEtcd, refusedInEtcd } from '../../support/etcd/etcd-gateway.ts';
 
 const test = suite('access of conclave to etcd');
 const what = 'the command on an etcd with TLS and users';

@@ -7,16 +7,16 @@
 import { writeFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import type { BrokerInfo, EtcdStatus, MigrateReport, TopicInfo } from '../../../src/index.js';
-import { runCommand, startCommand, type CommandResult, type RunningCommand } from '../../support/cli/command.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { eventually } from '../../support/deadline.js';
-import type { EtcdCluster } from '../../support/etcd/etcd-cluster.js';
-import { MANY_TOPICS as TOPICS_FILE } from '../../support/kafka/many-topics.js';
-import { ask, type Answer } from '../../support/service/service.js';
-import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
-import { smallCluster } from '../command-runs.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { BrokerInfo, EtcdStatus, MigrateReport, TopicInfo } from '../../../src/index.ts';
+import { runCommand, startCommand, type CommandResult, type RunningCommand } from '../../support/cli/command.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { eventually } from '../../support/deadline.ts';
+import type { EtcdCluster } from '../../support/etcd/etcd-cluster.ts';
+import { MANY_TOPICS as TOPICS_FILE } from '../../support/kafka/many-topics.ts';
+import { ask, type Answer } from '../../support/service/service.ts';
+import { onEtcd } from '../../support/etcd/stores-in-etcd.ts';
+import { smallCluster } from '../command-runs.ts';
 
 const test = suite('conclave on etcd');
 const withEtcd = onEtcd(test, 'the command on etcd', { size: 1 });

@@ -4,15 +4,15 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connectStore } from '../../../src/index.js';
-import { runCommand, startCommand } from '../../support/cli/command.js';
-import { withUp } from '../../support/cli/up.js';
-import { withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
-import { ask } from '../../support/service/service.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { pause } from '../../support/runtime/pause.js';
+import { connectStore } from '../../../src/index.ts';
+import { runCommand, startCommand } from '../../support/cli/command.ts';
+import { withUp } from '../../support/cli/up.ts';
+import { withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import { onEtcd } from '../../support/etcd/stores-in-etcd.ts';
+import { ask } from '../../support/service/service.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { pause } from '../../support/runtime/pause.ts';
 
 const test = suite("up on a program's store");
 const withEtcd = onEtcd(test, "up on a program's prefix", { size: 1 });

@@ -6,10 +6,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { onLinux } from '../../../src/base/platform/system.js';
-import { mainFile, runCommand, startUp } from '../../support/cli/command.js';
-import { eventually } from '../../support/deadline.js';
-import { ask } from '../../support/service/service.js';
+import { onLinux } from '../../../src/base/platform/system.ts';
+import { mainFile, runCommand, startUp } from '../../support/cli/command.ts';
+import { eventually } from '../../support/deadline.ts';
+import { ask } from '../../support/service/service.ts';
 
 const test = suite('up in a shell');
 const FRAME = '\u001b[H';

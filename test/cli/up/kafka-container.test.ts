@@ -7,11 +7,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseAddress } from '../../../src/kafka/broker/endpoints.js';
-import type { BrokerInfo, BrokerListener, TopicInfo } from '../../../src/index.js';
-import { runCommand, startCommand } from '../../support/cli/command.js';
-import { CONTAINER, openPort, roundTrip, type ClientOptions } from '../../support/kafka/listeners.js';
-import { isInFull } from '../../support/in-full.js';
+import { parseAddress } from '../../../src/kafka/broker/endpoints.ts';
+import type { BrokerInfo, BrokerListener, TopicInfo } from '../../../src/index.ts';
+import { runCommand, startCommand } from '../../support/cli/command.ts';
+import { CONTAINER, openPort, roundTrip, type ClientOptions } from '../../support/kafka/listeners.ts';
+import { isInFull } from '../../support/in-full.ts';
 
 const test = suite('in place of a Kafka container');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-container-'));

@@ -1,15 +1,15 @@
 /** The screen of `conclave up`: its lines for a state, how frames are written, and which events are shown. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ChangedRecord } from '../../../src/cli/output/event-lines.js';
-import { followEvents, type ShownEvent } from '../../../src/cli/up/live-events.js';
-import { programIn, screenLines, type LiveState, type ScreenSize } from '../../../src/cli/up/live-screen.js';
-import { blockPainter, openFullScreen } from '../../../src/cli/output/painters.js';
-import { coloursFor, type Screen } from '../../../src/cli/output/screen.js';
-import { textWidth } from '../../../src/cli/output/text-width.js';
-import { ClusterError } from '../../../src/index.js';
-import { cannedCounts } from '../../support/cli/canned-cluster.js';
-import type { ClusterEvent, ClusterStatus, NodeStatus, WatchedChange } from '../../../src/index.js';
+import type { ChangedRecord } from '../../../src/cli/output/event-lines.ts';
+import { followEvents, type ShownEvent } from '../../../src/cli/up/live-events.ts';
+import { programIn, screenLines, type LiveState, type ScreenSize } from '../../../src/cli/up/live-screen.ts';
+import { blockPainter, openFullScreen } from '../../../src/cli/output/painters.ts';
+import { coloursFor, type Screen } from '../../../src/cli/output/screen.ts';
+import { textWidth } from '../../../src/cli/output/text-width.ts';
+import { ClusterError } from '../../../src/index.ts';
+import { cannedCounts } from '../../support/cli/canned-cluster.ts';
+import type { ClusterEvent, ClusterStatus, NodeStatus, WatchedChange } from '../../../src/index.ts';
 
 const test = suite('live screen');
 

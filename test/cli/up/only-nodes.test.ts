@@ -7,12 +7,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCommand, type CommandResult } from '../../support/cli/command.js';
-import { printedInProcess, runInProcess } from '../../support/cli/in-process.js';
-import { registerBrokers, withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import { ask, codeIn } from '../../support/service/service.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
+import { startCommand, type CommandResult } from '../../support/cli/command.ts';
+import { printedInProcess, runInProcess } from '../../support/cli/in-process.ts';
+import { registerBrokers, withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import { ask, codeIn } from '../../support/service/service.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
 
 const test = suite('up --brokers 0');
 

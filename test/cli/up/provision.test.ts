@@ -1,11 +1,11 @@
 /** How an import fills a store: each topic in one call, or in steps where the store refuses that. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { WantedTopic } from '../../../src/cli/input/import-file.js';
-import { fill, type FilledStore } from '../../../src/cli/up/provision.js';
-import { ClusterError, readKafkaTopics, startCluster, type NewTopic } from '../../../src/index.js';
-import { registerBrokers } from '../../support/clusters.js';
-import { topic } from '../../support/kafka/import-files.js';
+import type { WantedTopic } from '../../../src/cli/input/import-file.ts';
+import { fill, type FilledStore } from '../../../src/cli/up/provision.ts';
+import { ClusterError, readKafkaTopics, startCluster, type NewTopic } from '../../../src/index.ts';
+import { registerBrokers } from '../../support/clusters.ts';
+import { topic } from '../../support/kafka/import-files.ts';
 
 const test = suite('provision');
 

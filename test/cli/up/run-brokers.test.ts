@@ -1,9 +1,9 @@
 /** Which brokers `up` runs, and when it runs none because there are too many brokers or partitions. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { localBrokers } from '../../../src/cli/up/provision.js';
-import { ClusterError, type BrokerHandle, type Cluster } from '../../../src/index.js';
-import { brokersToRun, runBrokers, type Ports } from '../../../src/cli/up/run-brokers.js';
+import { localBrokers } from '../../../src/cli/up/provision.ts';
+import { ClusterError, type BrokerHandle, type Cluster } from '../../../src/index.ts';
+import { brokersToRun, runBrokers, type Ports } from '../../../src/cli/up/run-brokers.ts';
 
 const test = suite('brokers that up runs');
 

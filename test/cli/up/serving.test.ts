@@ -8,11 +8,11 @@ import { get, type IncomingMessage } from 'node:http';
 import { createServer, type AddressInfo } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { checkAddress } from '../../../src/cli/up/serving.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { withDeadline } from '../../support/deadline.js';
-import { runCommand, startCommand, type RunningCommand } from '../../support/cli/command.js';
-import { ask } from '../../support/service/service.js';
+import { checkAddress } from '../../../src/cli/up/serving.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { withDeadline } from '../../support/deadline.ts';
+import { runCommand, startCommand, type RunningCommand } from '../../support/cli/command.ts';
+import { ask } from '../../support/service/service.ts';
 
 const test = suite('up serving');
 

@@ -7,12 +7,12 @@
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { javaArguments, SHORT_RUN } from '../../../bench/kafka/jars.js';
-import { buildWithGo } from '../../support/project/downloads.js';
-import { findKafkaJars } from '../../support/kafka/kafka-jars.js';
-import { repositoryRoot } from '../../support/project/repository.js';
-import { FRANZ_GO, installFromPypi } from '../clients.js';
-import type { Words } from '../line-process.js';
+import { javaArguments, SHORT_RUN } from '../../../bench/kafka/jars.ts';
+import { buildWithGo } from '../../support/project/downloads.ts';
+import { findKafkaJars } from '../../support/kafka/kafka-jars.ts';
+import { repositoryRoot } from '../../support/project/repository.ts';
+import { FRANZ_GO, installFromPypi } from '../clients.ts';
+import type { Words } from '../line-process.ts';
 
 export const LONGEST_WORK_MS = 2_000;
 

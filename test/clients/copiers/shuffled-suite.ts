@@ -4,14 +4,14 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
-import { must } from '../../../src/base/errors/assert.js';
-import { messageOf } from '../../../src/base/errors/errors.js';
-import type { Cluster } from '../../../src/index.js';
-import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
-import { withCluster } from '../../support/clusters.js';
-import { ask, findCoordinator } from '../../support/kafka/kafka-client.js';
-import type { Words } from '../line-process.js';
-import { startService } from '../living/service-process.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { messageOf } from '../../../src/base/errors/errors.ts';
+import type { Cluster } from '../../../src/index.ts';
+import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.ts';
+import { withCluster } from '../../support/clusters.ts';
+import { ask, findCoordinator } from '../../support/kafka/kafka-client.ts';
+import type { Words } from '../line-process.ts';
+import { startService } from '../living/service-process.ts';
 
 export interface Suite {
   readonly seed: number;

@@ -4,10 +4,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isInFull } from '../../support/in-full.js';
-import { withBusyCpu } from './busy-cpu.js';
-import { COPIERS, LONGEST_WORK_MS } from './copiers.js';
-import { runShuffledSuite } from './shuffled-suite.js';
+import { isInFull } from '../../support/in-full.ts';
+import { withBusyCpu } from './busy-cpu.ts';
+import { COPIERS, LONGEST_WORK_MS } from './copiers.ts';
+import { runShuffledSuite } from './shuffled-suite.ts';
 
 const test = suite('slow services');
 

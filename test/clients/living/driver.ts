@@ -1,13 +1,13 @@
 /** Runs many tests against one service that stays connected, with `clear()` between them, as a launcher does. */
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../src/index.js';
-import { withCluster } from '../../support/clusters.js';
-import { recordWaits } from '../../support/runtime/recorded-waits.js';
-import type { Words } from '../line-process.js';
-import { LEFTOVERS, WAIT, type Leftover } from './leftovers.js';
-import { assertNoLastingDelay } from './lasting-delays.js';
-import { startService, type ServiceProcess } from './service-process.js';
-import type { Service } from './services.js';
+import type { Cluster } from '../../../src/index.ts';
+import { withCluster } from '../../support/clusters.ts';
+import { recordWaits } from '../../support/runtime/recorded-waits.ts';
+import type { Words } from '../line-process.ts';
+import { LEFTOVERS, WAIT, type Leftover } from './leftovers.ts';
+import { assertNoLastingDelay } from './lasting-delays.ts';
+import { startService, type ServiceProcess } from './service-process.ts';
+import type { Service } from './services.ts';
 
 export interface Plan {
   readonly tests: number;

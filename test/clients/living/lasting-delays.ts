@@ -1,7 +1,7 @@
 /** Shows that a fault costs only its own test, by what the waits of later tests have waited for. */
 import * as assert from 'uvu/assert';
-import type { Leftover } from './leftovers.js';
-import type { Service } from './services.js';
+import type { Leftover } from './leftovers.ts';
+import type { Service } from './services.ts';
 
 /** What a test may wait for before any fault: its own orders and bills. */
 const OWN_WORK = /has not fetched partition|is waiting for the response to a write/;

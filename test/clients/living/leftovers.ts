@@ -1,8 +1,8 @@
 /** What a careless test leaves behind for the next one: unread messages, or a dead broker. */
-import { must } from '../../../src/base/errors/assert.js';
-import type { Cluster } from '../../../src/index.js';
-import { ask, findCoordinator } from '../../support/kafka/kafka-client.js';
-import type { ServiceProcess } from './service-process.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { Cluster } from '../../../src/index.ts';
+import { ask, findCoordinator } from '../../support/kafka/kafka-client.ts';
+import type { ServiceProcess } from './service-process.ts';
 
 export interface Scenario {
   readonly cluster: Cluster;

@@ -1,9 +1,9 @@
 /** A running service, which a test can freeze. What it writes to stderr is kept for the report of a failure. */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { eventually } from '../../support/deadline.js';
-import { runProgram } from '../../support/project/installed-package.js';
-import type { Words } from '../line-process.js';
+import { eventually } from '../../support/deadline.ts';
+import { runProgram } from '../../support/project/installed-package.ts';
+import type { Words } from '../line-process.ts';
 
 export interface ServiceProcess {
   /** The lines that it has printed since the last call. */

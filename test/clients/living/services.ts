@@ -5,12 +5,12 @@
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { javaArguments, SHORT_RUN } from '../../../bench/kafka/jars.js';
-import { buildWithGo, installWithPip } from '../../support/project/downloads.js';
-import { findKafkaJars, findStreamsJars } from '../../support/kafka/kafka-jars.js';
-import { repositoryRoot } from '../../support/project/repository.js';
-import { FRANZ_GO, installFromPypi } from '../clients.js';
-import type { Words } from '../line-process.js';
+import { javaArguments, SHORT_RUN } from '../../../bench/kafka/jars.ts';
+import { buildWithGo, installWithPip } from '../../support/project/downloads.ts';
+import { findKafkaJars, findStreamsJars } from '../../support/kafka/kafka-jars.ts';
+import { repositoryRoot } from '../../support/project/repository.ts';
+import { FRANZ_GO, installFromPypi } from '../clients.ts';
+import type { Words } from '../line-process.ts';
 
 export interface Service {
   /** The command, to which the bootstrap servers are added. Rejects with the reason if the client is not available. */

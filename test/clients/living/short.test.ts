@@ -3,10 +3,10 @@
  * @long Each test starts a service. In full, it starts a JVM, and downloads the clients once.
  */
 import { suite } from 'uvu';
-import { isInFull } from '../../support/in-full.js';
-import { liveThrough } from './driver.js';
-import { LEFTOVERS } from './leftovers.js';
-import { SERVICES } from './services.js';
+import { isInFull } from '../../support/in-full.ts';
+import { liveThrough } from './driver.ts';
+import { LEFTOVERS } from './leftovers.ts';
+import { SERVICES } from './services.ts';
 
 const test = suite('a living service');
 const PLAN = { tests: 2 * LEFTOVERS.length, carelessEvery: 2 };

@@ -4,11 +4,11 @@
  * @proof It takes minutes, and downloads the clients once.
  */
 import { suite } from 'uvu';
-import { median } from '../../../bench/report/figure.js';
-import { must } from '../../../src/base/errors/assert.js';
-import { isInFull } from '../../support/in-full.js';
-import { liveThrough, type TestTime } from './driver.js';
-import { SERVICES } from './services.js';
+import { median } from '../../../bench/report/figure.ts';
+import { must } from '../../../src/base/errors/assert.ts';
+import { isInFull } from '../../support/in-full.ts';
+import { liveThrough, type TestTime } from './driver.ts';
+import { SERVICES } from './services.ts';
 
 const test = suite('a living service');
 const PLAN = { tests: isInFull ? 200 : 15, carelessEvery: 5 };

@@ -4,9 +4,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster, ClusterError } from '../../../src/index.js';
-import { codeOf, withCluster } from '../../support/clusters.js';
-import bank from '../../support/machines/bank-machine.js';
+import type { Cluster, ClusterError } from '../../../src/index.ts';
+import { codeOf, withCluster } from '../../support/clusters.ts';
+import bank from '../../support/machines/bank-machine.ts';
 
 const test = suite('disturbed calls');
 

@@ -5,10 +5,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError, type Cluster, type MetadataStore } from '../../../src/index.js';
-import { equalState, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import { isInFull } from '../../support/in-full.js';
+import { ClusterError, type Cluster, type MetadataStore } from '../../../src/index.ts';
+import { equalState, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import { isInFull } from '../../support/in-full.ts';
 
 interface Tally {
   acknowledged: string[];

@@ -4,9 +4,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ClusterEvent } from '../../../src/index.js';
-import { codeOf, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
+import type { ClusterEvent } from '../../../src/index.ts';
+import { codeOf, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
 
 const test = suite('links');
 

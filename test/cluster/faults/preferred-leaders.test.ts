@@ -4,13 +4,13 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { createRandom, drawInteger } from '../../../src/base/random/random.js';
-import type { Cluster, ClusterEvent } from '../../../src/index.js';
-import { whileWriting, withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import { isInFull } from '../../support/in-full.js';
-import uneven, { stateMachine } from '../../support/machines/uneven-machine.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { createRandom, drawInteger } from '../../../src/base/random/random.ts';
+import type { Cluster, ClusterEvent } from '../../../src/index.ts';
+import { whileWriting, withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import { isInFull } from '../../support/in-full.ts';
+import uneven, { stateMachine } from '../../support/machines/uneven-machine.ts';
 
 const SEEDS = isInFull ? 20 : 1;
 /** The last one is the replacement of a removed node. */

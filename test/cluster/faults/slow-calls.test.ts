@@ -5,10 +5,10 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ClusterError, SelectableCall } from '../../../src/index.js';
-import { codeOf, withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import bank from '../../support/machines/bank-machine.js';
+import type { ClusterError, SelectableCall } from '../../../src/index.ts';
+import { codeOf, withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import bank from '../../support/machines/bank-machine.ts';
 
 const test = suite('slow and late calls');
 

@@ -4,9 +4,9 @@
  * here.
  */
 import * as assert from 'uvu/assert';
-import { ClusterError, type Cluster, type ClusterOptions, type MetadataStore } from '../../../src/index.js';
-import { equalState, withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
+import { ClusterError, type Cluster, type ClusterOptions, type MetadataStore } from '../../../src/index.ts';
+import { equalState, withCluster } from '../../support/clusters.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
 
 const CLIENTS = 12;
 

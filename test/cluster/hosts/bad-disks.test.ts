@@ -7,12 +7,12 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { registerBrokers, withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import failing from '../../support/machines/failing-machine.js';
-import { nodeFolders, withDataDir } from '../../support/storage/data-dirs.js';
-import { withSlowDisks } from '../../support/storage/slow-disks.js';
-import { warningsOf } from '../../support/warnings.js';
+import { registerBrokers, withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import failing from '../../support/machines/failing-machine.ts';
+import { nodeFolders, withDataDir } from '../../support/storage/data-dirs.ts';
+import { withSlowDisks } from '../../support/storage/slow-disks.ts';
+import { warningsOf } from '../../support/warnings.ts';
 
 const test = suite('bad disks');
 const OPTIONS = { reuseThreads: false, proposalTimeoutMs: 60_000, electionTimeoutMs: 1_000 };

@@ -5,9 +5,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readMetadata } from '../../../src/index.js';
-import { Container, hasContainers } from '../../support/storage/container.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
+import { readMetadata } from '../../../src/index.ts';
+import { Container, hasContainers } from '../../support/storage/container.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
 
 const test = suite('containers');
 if (!hasContainers)

@@ -7,9 +7,9 @@ import { cpSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError, type Cluster } from '../../../src/index.js';
-import { codeOf, equalState, registerBrokers, startTestCluster, withCluster } from '../../support/clusters.js';
-import { damageLog, incarnationOf, withDataDir } from '../../support/storage/data-dirs.js';
+import { ClusterError, type Cluster } from '../../../src/index.ts';
+import { codeOf, equalState, registerBrokers, startTestCluster, withCluster } from '../../support/clusters.ts';
+import { damageLog, incarnationOf, withDataDir } from '../../support/storage/data-dirs.ts';
 
 const test = suite('damaged data folder');
 

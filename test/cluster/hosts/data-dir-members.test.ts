@@ -7,10 +7,10 @@ import { cpSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Cluster } from '../../../src/index.js';
-import { codeOf, equalState, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import { nodeFolders, withDataDir } from '../../support/storage/data-dirs.js';
+import { type Cluster } from '../../../src/index.ts';
+import { codeOf, equalState, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import { nodeFolders, withDataDir } from '../../support/storage/data-dirs.ts';
 
 const test = suite('members with files');
 

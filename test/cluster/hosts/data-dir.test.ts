@@ -6,11 +6,11 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError, type ClusterMetadata, type ClusterOptions } from '../../../src/index.js';
-import { codeOf, equalState, registerBrokers, startTestCluster, withCluster } from '../../support/clusters.js';
-import { nodeFolders, openFilesIn, withDataDir } from '../../support/storage/data-dirs.js';
-import { eventually } from '../../support/deadline.js';
-import { isInFull } from '../../support/in-full.js';
+import { ClusterError, type ClusterMetadata, type ClusterOptions } from '../../../src/index.ts';
+import { codeOf, equalState, registerBrokers, startTestCluster, withCluster } from '../../support/clusters.ts';
+import { nodeFolders, openFilesIn, withDataDir } from '../../support/storage/data-dirs.ts';
+import { eventually } from '../../support/deadline.ts';
+import { isInFull } from '../../support/in-full.ts';
 
 const counter = new URL('../../support/machines/counter-machine.js', import.meta.url);
 const nameless = new URL('data:text/javascript,export default () => ({})');

@@ -1,8 +1,8 @@
 /** A leader defers the completion of a transaction, which no producer waits for. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { MetadataStore } from '../../../src/index.js';
-import { withCluster } from '../../support/clusters.js';
+import type { MetadataStore } from '../../../src/index.ts';
+import { withCluster } from '../../support/clusters.ts';
 
 const ROUNDS = 20;
 const test = suite('deferred writes');

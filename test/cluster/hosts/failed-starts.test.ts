@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runProgram } from '../../support/project/installed-package.js';
+import { runProgram } from '../../support/project/installed-package.ts';
 
 const test = suite('failed starts');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-starts-'));

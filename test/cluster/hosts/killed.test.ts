@@ -4,9 +4,9 @@
  * @long It kills clusters under load, again and again.
  */
 import { suite } from 'uvu';
-import { isInFull } from '../../support/in-full.js';
-import { killAllInMemory, killAllUnderLoad } from './all-killed.js';
-import { killProcessUnderLoad } from './process-killed.js';
+import { isInFull } from '../../support/in-full.ts';
+import { killAllInMemory, killAllUnderLoad } from './all-killed.ts';
+import { killProcessUnderLoad } from './process-killed.ts';
 
 const test = suite('killed');
 

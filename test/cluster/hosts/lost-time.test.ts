@@ -6,8 +6,8 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster } from '../../../src/index.js';
-import { startCommand } from '../../support/cli/command.js';
+import { startCluster } from '../../../src/index.ts';
+import { startCommand } from '../../support/cli/command.ts';
 
 const execute = promisify(execFile);
 const standStill = (pid: string): string => `kill -STOP ${pid}; sleep 11; kill -CONT ${pid}`;

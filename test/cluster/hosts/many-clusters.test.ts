@@ -6,14 +6,14 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster, ClusterOptions } from '../../../src/index.js';
-import { withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { eventually } from '../../support/deadline.js';
-import { isInFull } from '../../support/in-full.js';
-import { logIn } from '../../support/kafka/logins.js';
-import { heldBytes } from '../../support/runtime/memory.js';
-import { countOpenHandles, countWorkerThreads } from '../../support/runtime/threads.js';
+import type { Cluster, ClusterOptions } from '../../../src/index.ts';
+import { withCluster } from '../../support/clusters.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { eventually } from '../../support/deadline.ts';
+import { isInFull } from '../../support/in-full.ts';
+import { logIn } from '../../support/kafka/logins.ts';
+import { heldBytes } from '../../support/runtime/memory.ts';
+import { countOpenHandles, countWorkerThreads } from '../../support/runtime/threads.ts';
 
 const CLUSTERS = isInFull ? 2_000 : 40;
 const SAMPLES = 10;

@@ -1,8 +1,8 @@
 /** Clusters started and stopped, a few at a time. Each elects a leader, and none leaves threads or handles. */
 import * as assert from 'uvu/assert';
-import { startCluster } from '../../../src/index.js';
-import { eventually, withDeadline } from '../../support/deadline.js';
-import { countOpenHandles, countWorkerThreads } from '../../support/runtime/threads.js';
+import { startCluster } from '../../../src/index.ts';
+import { eventually, withDeadline } from '../../support/deadline.ts';
+import { countOpenHandles, countWorkerThreads } from '../../support/runtime/threads.ts';
 
 const STARTS_AT_ONCE = 3;
 /** The handles that are open after these starts are the measure for the others. */

@@ -5,8 +5,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../../src/index.js';
-import { codeOf, equalState, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
+import { ClusterError } from '../../../src/index.ts';
+import { codeOf, equalState, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.ts';
 
 const test = suite('membership');
 

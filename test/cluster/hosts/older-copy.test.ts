@@ -6,7 +6,7 @@ import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError, recover, repair, type Cluster } from '../../../src/index.js';
+import { ClusterError, recover, repair, type Cluster } from '../../../src/index.ts';
 import {
   codeOf,
   equalState,
@@ -14,9 +14,9 @@ import {
   registerBrokers,
   startTestCluster,
   withCluster,
-} from '../../support/clusters.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { must } from '../../../src/base/errors/assert.js';
+} from '../../support/clusters.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { must } from '../../../src/base/errors/assert.ts';
 
 const test = suite('older copy of a node');
 

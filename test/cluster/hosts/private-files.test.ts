@@ -3,9 +3,9 @@ import { chmodSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { onWindows } from '../../../src/base/platform/system.js';
-import { snapshotAll, withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
+import { onWindows } from '../../../src/base/platform/system.ts';
+import { snapshotAll, withCluster } from '../../support/clusters.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
 
 const test = suite('modes in a data folder');
 

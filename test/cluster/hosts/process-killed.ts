@@ -6,8 +6,8 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
-import { withDeadline } from '../../support/deadline.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
+import { withDeadline } from '../../support/deadline.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
 
 const program = fileURLToPath(new URL('../../support/storage/writing-process.js', import.meta.url));
 

@@ -1,9 +1,9 @@
 /** One node is killed and restarted from its files again and again, and no cycle leaves anything behind. */
-import type { Cluster } from '../../../src/index.js';
-import { equalState, withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { heldBytes } from '../../support/runtime/memory.js';
-import { countOpenHandles, countWorkerThreads } from '../../support/runtime/threads.js';
+import type { Cluster } from '../../../src/index.ts';
+import { equalState, withCluster } from '../../support/clusters.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { heldBytes } from '../../support/runtime/memory.ts';
+import { countOpenHandles, countWorkerThreads } from '../../support/runtime/threads.ts';
 
 const WARM_UP_CYCLES = 100;
 /**

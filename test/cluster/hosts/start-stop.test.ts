@@ -5,11 +5,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster } from '../../../src/index.js';
-import { codeOf, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
-import { eventually, withDeadline } from '../../support/deadline.js';
-import { countWorkerThreads } from '../../support/runtime/threads.js';
-import { manyStarts, STOP_TIMEOUT_MS } from './many-starts.js';
+import { startCluster } from '../../../src/index.ts';
+import { codeOf, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.ts';
+import { eventually, withDeadline } from '../../support/deadline.ts';
+import { countWorkerThreads } from '../../support/runtime/threads.ts';
+import { manyStarts, STOP_TIMEOUT_MS } from './many-starts.ts';
 
 const STARTS = 30;
 

@@ -6,7 +6,7 @@ import { execFile, spawn } from 'node:child_process';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { mainFile } from '../../support/cli/command.js';
+import { mainFile } from '../../support/cli/command.ts';
 
 const program = `
   import { startCluster } from '${import.meta.resolve('conclave')}';

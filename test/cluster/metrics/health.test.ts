@@ -4,9 +4,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster, ClusterEvent, ClusterStatus } from '../../../src/index.js';
-import { leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
+import type { Cluster, ClusterEvent, ClusterStatus } from '../../../src/index.ts';
+import { leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
 
 const test = suite('health');
 const counterMachine = new URL('../../support/machines/counter-machine.js', import.meta.url);

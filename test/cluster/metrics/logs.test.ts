@@ -1,9 +1,9 @@
 /** Log lines of a cluster with real threads: the actor that each one names, and that operations are not logged. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type LogSink } from '../../../src/index.js';
-import { codeOf, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
+import { startCluster, type LogSink } from '../../../src/index.ts';
+import { codeOf, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
 
 const test = suite('logs');
 

@@ -4,11 +4,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { prometheusText, type Cluster, type ClusterMetrics, type HistogramCounts } from '../../../src/index.js';
-import { must } from '../../../src/base/errors/assert.js';
-import { leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { eventually } from '../../support/deadline.js';
+import { prometheusText, type Cluster, type ClusterMetrics, type HistogramCounts } from '../../../src/index.ts';
+import { must } from '../../../src/base/errors/assert.ts';
+import { leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { eventually } from '../../support/deadline.ts';
 
 const test = suite('metrics');
 

@@ -1,7 +1,7 @@
 /** Which calls the faults of calls hit, and which of them are slow. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CallSelector } from '../../../src/cluster/faults/call-selector.js';
+import { CallSelector } from '../../../src/cluster/faults/call-selector.ts';
 
 const test = suite('call selector');
 

@@ -1,8 +1,8 @@
 /** The order of the faults of `chaos()`, and the nodes that they strike. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createRandom } from '../../../src/base/random/random.js';
-import { drawStep } from '../../../src/cluster/faults/chaos-plan.js';
+import { createRandom } from '../../../src/base/random/random.ts';
+import { drawStep } from '../../../src/cluster/faults/chaos-plan.ts';
 
 const test = suite('the plan of a chaos');
 

@@ -1,8 +1,8 @@
 /** The events that a cluster remembers. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { clusterText } from '../../../src/cli/output/event-lines.js';
-import { EventFeed } from '../../../src/cluster/events.js';
+import { clusterText } from '../../../src/cli/output/event-lines.ts';
+import { EventFeed } from '../../../src/cluster/events.ts';
 
 const test = suite('event history');
 

@@ -4,9 +4,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { EventFeed, type ClusterEvent } from '../../../src/cluster/events.js';
-import { HealthMonitor } from '../../../src/cluster/health-monitor.js';
-import { check, type ClusterStatus, type LinkStatus, type NodeStatus } from '../../../src/cluster/status.js';
+import { EventFeed, type ClusterEvent } from '../../../src/cluster/events.ts';
+import { HealthMonitor } from '../../../src/cluster/health-monitor.ts';
+import { check, type ClusterStatus, type LinkStatus, type NodeStatus } from '../../../src/cluster/status.ts';
 
 const test = suite('health: parts');
 

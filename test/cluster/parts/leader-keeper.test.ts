@@ -2,12 +2,12 @@
 import { rejects } from 'node:assert/strict';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LeaderKeeper } from '../../../src/cluster/leadership/leader-keeper.js';
-import { Changes, deadlineIn } from '../../../src/consensus/client/waiting.js';
-import type { ClusterEvent } from '../../../src/index.js';
-import { withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import { warningsOf } from '../../support/warnings.js';
+import { LeaderKeeper } from '../../../src/cluster/leadership/leader-keeper.ts';
+import { Changes, deadlineIn } from '../../../src/consensus/client/waiting.ts';
+import type { ClusterEvent } from '../../../src/index.ts';
+import { withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import { warningsOf } from '../../support/warnings.ts';
 
 test('it pauses after a failed transfer, longer after the next, and warns of the third', async () => {
   const attempts: number[] = [];

@@ -2,7 +2,7 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { resolveKafkaOptions } from '../../../src/cluster/kafka/options/kafka-options.js';
+import { resolveKafkaOptions } from '../../../src/cluster/kafka/options/kafka-options.ts';
 
 const test = suite('options');
 

@@ -1,9 +1,9 @@
 /** The text that Prometheus scrapes: its format, and that the documentation lists each metric. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { prometheusText, type ClusterMetrics, type HistogramCounts, type ThreadUsage } from '../../../src/index.js';
-import { createDirection } from '../../../src/consensus/transport/direction.js';
-import { readProjectFile } from '../../support/project/repository.js';
+import { prometheusText, type ClusterMetrics, type HistogramCounts, type ThreadUsage } from '../../../src/index.ts';
+import { createDirection } from '../../../src/consensus/transport/direction.ts';
+import { readProjectFile } from '../../support/project/repository.ts';
 
 const test = suite('prometheus text');
 

@@ -2,14 +2,14 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { listFaults } from '../../../src/cluster/kafka/faults/faults-in-force.js';
-import { LinkHost } from '../../../src/cluster/hosts/link-host.js';
-import { resolveKafkaOptions } from '../../../src/cluster/kafka/options/kafka-options.js';
-import { describeDoubtfulRegions } from '../../../src/cluster/options/regions.js';
-import type { Cluster, ClusterOptions } from '../../../src/index.js';
-import { registerBrokers, withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import { warningsOf } from '../../support/warnings.js';
+import { listFaults } from '../../../src/cluster/kafka/faults/faults-in-force.ts';
+import { LinkHost } from '../../../src/cluster/hosts/link-host.ts';
+import { resolveKafkaOptions } from '../../../src/cluster/kafka/options/kafka-options.ts';
+import { describeDoubtfulRegions } from '../../../src/cluster/options/regions.ts';
+import type { Cluster, ClusterOptions } from '../../../src/index.ts';
+import { registerBrokers, withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import { warningsOf } from '../../support/warnings.ts';
 
 const test = suite('regions');
 

@@ -1,8 +1,8 @@
 /** What a reset does to each node before its work, without threads. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { onRevivedNodes } from '../../../src/cluster/revive-nodes.js';
-import { deadlineIn } from '../../../src/consensus/client/waiting.js';
+import { onRevivedNodes } from '../../../src/cluster/revive-nodes.ts';
+import { deadlineIn } from '../../../src/consensus/client/waiting.ts';
 
 async function callsFor(state: object): Promise<string[]> {
   const calls: string[] = [];

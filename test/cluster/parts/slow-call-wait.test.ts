@@ -2,8 +2,8 @@
 import { promiseHooks } from 'node:v8';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { clusterInternals } from '../../../src/cluster/internals.js';
-import { codeOf, withCluster } from '../../support/clusters.js';
+import { clusterInternals } from '../../../src/cluster/internals.ts';
+import { codeOf, withCluster } from '../../support/clusters.ts';
 
 const test = suite('the wait for slow calls');
 

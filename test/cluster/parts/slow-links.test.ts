@@ -1,12 +1,12 @@
 /** Calls on links that delay their messages. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inCommandTerms } from '../../../src/cli/rewording.js';
-import type { Cluster, ClusterError } from '../../../src/index.js';
-import { setTimeout } from '../../../src/base/time/real-time.js';
-import { registerBrokers, withCluster } from '../../support/clusters.js';
-import { withFakeTimers } from '../../support/runtime/fake-timers.js';
-import { eventually } from '../../support/deadline.js';
+import { inCommandTerms } from '../../../src/cli/rewording.ts';
+import type { Cluster, ClusterError } from '../../../src/index.ts';
+import { setTimeout } from '../../../src/base/time/real-time.ts';
+import { registerBrokers, withCluster } from '../../support/clusters.ts';
+import { withFakeTimers } from '../../support/runtime/fake-timers.ts';
+import { eventually } from '../../support/deadline.ts';
 
 const test = suite('slow links');
 

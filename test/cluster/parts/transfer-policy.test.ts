@@ -1,8 +1,8 @@
 /** The decisions of `preferredLeaders`, and the successor at a clean stop. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { chooseSuccessor, type Candidate } from '../../../src/cluster/leadership/fitness.js';
-import { TransferPolicy, type LeaderCheck } from '../../../src/cluster/leadership/transfer-policy.js';
+import { chooseSuccessor, type Candidate } from '../../../src/cluster/leadership/fitness.ts';
+import { TransferPolicy, type LeaderCheck } from '../../../src/cluster/leadership/transfer-policy.ts';
 
 const test = suite('transfer policy');
 const COMMITTED = 10;

@@ -1,7 +1,7 @@
 /** The queue of a session's delayed and late writes. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { WriteQueue } from '../../../src/cluster/faults/write-queue.js';
+import { WriteQueue } from '../../../src/cluster/faults/write-queue.ts';
 
 const test = suite('write queue');
 

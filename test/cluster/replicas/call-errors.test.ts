@@ -1,11 +1,11 @@
 /** A call that fails because of a user's state machine names the mistake. */
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
-import { messageOf } from '../../../src/base/errors/errors.js';
-import { startCluster } from '../../../src/index.js';
-import { withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import create, { entryOf, scriptedMachine as stateMachine } from './scripted-machine.js';
+import { messageOf } from '../../../src/base/errors/errors.ts';
+import { startCluster } from '../../../src/index.ts';
+import { withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import create, { entryOf, scriptedMachine as stateMachine } from './scripted-machine.ts';
 
 const test = suite('replicas: errors of calls');
 const BRIEFLY = { timeoutMs: 100 };

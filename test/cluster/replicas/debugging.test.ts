@@ -9,12 +9,12 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster, type ClusterOptions } from '../../../src/index.js';
-import { withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { eventually } from '../../support/deadline.js';
-import { withDebugger } from '../../support/runtime/debugger.js';
-import { warningsOf } from '../../support/warnings.js';
+import { startCluster, type Cluster, type ClusterOptions } from '../../../src/index.ts';
+import { withCluster } from '../../support/clusters.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { eventually } from '../../support/deadline.ts';
+import { withDebugger } from '../../support/runtime/debugger.ts';
+import { warningsOf } from '../../support/warnings.ts';
 
 const test = suite('debugging a state machine');
 const ENTRY = Uint8Array.of(1);

@@ -2,10 +2,10 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import { warningsOf } from '../../support/warnings.js';
-import { entryOf, scriptedMachine as stateMachine } from './scripted-machine.js';
+import { withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import { warningsOf } from '../../support/warnings.ts';
+import { entryOf, scriptedMachine as stateMachine } from './scripted-machine.ts';
 
 const test = suite('replicas: divergence');
 

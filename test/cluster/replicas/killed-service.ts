@@ -3,9 +3,9 @@
  * command, while it causes elections and snapshots. It never ends by itself.
  */
 import { writeSync } from 'node:fs';
-import { createRandom, drawInteger } from '../../../src/base/random/random.js';
-import { connectStateMachine, startCluster, type ClusterOptions, type ConnectOptions } from '../../../src/index.js';
-import busy, { busyAt } from '../../support/machines/busy-machine.js';
+import { createRandom, drawInteger } from '../../../src/base/random/random.ts';
+import { connectStateMachine, startCluster, type ClusterOptions, type ConnectOptions } from '../../../src/index.ts';
+import busy, { busyAt } from '../../support/machines/busy-machine.ts';
 
 export interface ServicePlan {
   readonly seed: number;

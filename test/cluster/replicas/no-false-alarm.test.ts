@@ -5,13 +5,13 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import type { Cluster } from '../../../src/index.js';
-import { createRandom, drawInteger } from '../../../src/base/random/random.js';
-import { asOneTest } from '../../support/fixtures.js';
-import { isInFull } from '../../support/in-full.js';
-import { warningsOf } from '../../support/warnings.js';
-import { entryOf, scriptedMachine as stateMachine } from './scripted-machine.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { Cluster } from '../../../src/index.ts';
+import { createRandom, drawInteger } from '../../../src/base/random/random.ts';
+import { asOneTest } from '../../support/fixtures.ts';
+import { isInFull } from '../../support/in-full.ts';
+import { warningsOf } from '../../support/warnings.ts';
+import { entryOf, scriptedMachine as stateMachine } from './scripted-machine.ts';
 
 const RUNS = isInFull ? 200 : 10;
 const OPTIONS = { stateMachine, snapshotEntries: 70, trailingEntries: 10, proposalTimeoutMs: 60_000 };

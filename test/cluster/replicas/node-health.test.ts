@@ -4,11 +4,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { messageOf } from '../../../src/base/errors/errors.js';
-import type { Cluster } from '../../../src/index.js';
-import { leaderAndFollowers, withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import { entryOf, scriptedMachine as stateMachine } from './scripted-machine.js';
+import { messageOf } from '../../../src/base/errors/errors.ts';
+import type { Cluster } from '../../../src/index.ts';
+import { leaderAndFollowers, withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import { entryOf, scriptedMachine as stateMachine } from './scripted-machine.ts';
 
 const test = suite('replicas: health of nodes');
 const OPTIONS = { stateMachine, proposalTimeoutMs: 60_000, electionTimeoutMs: 1_000 };

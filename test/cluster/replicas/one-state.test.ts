@@ -8,12 +8,12 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { recover, restoreSnapshot, type Cluster, type ClusterOptions } from '../../../src/index.js';
-import { equalState, snapshotAll, withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
-import { incarnationOf, newestSnapshotIndexIn, removeSnapshots, withDataDir } from '../../support/storage/data-dirs.js';
-import { warningsOf } from '../../support/warnings.js';
+import { recover, restoreSnapshot, type Cluster, type ClusterOptions } from '../../../src/index.ts';
+import { equalState, snapshotAll, withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import ledger, { ledgerAt } from '../../support/machines/ledger-machine.ts';
+import { incarnationOf, newestSnapshotIndexIn, removeSnapshots, withDataDir } from '../../support/storage/data-dirs.ts';
+import { warningsOf } from '../../support/warnings.ts';
 
 const test = suite('one state and one code');
 const OPTIONS = { stateMachine: ledgerAt(), proposalTimeoutMs: 60_000 };

@@ -9,14 +9,14 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { restoreSnapshot, type Cluster } from '../../../src/index.js';
-import { startTestCluster } from '../../support/clusters.js';
-import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
-import { newestSnapshotIndexIn, withDataDir } from '../../support/storage/data-dirs.js';
-import { isInFull } from '../../support/in-full.js';
-import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
-import { loadReleasedLedger, type StartLedger } from '../../support/machines/released-ledger.js';
-import { warningsOf } from '../../support/warnings.js';
+import { restoreSnapshot, type Cluster } from '../../../src/index.ts';
+import { startTestCluster } from '../../support/clusters.ts';
+import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.ts';
+import { newestSnapshotIndexIn, withDataDir } from '../../support/storage/data-dirs.ts';
+import { isInFull } from '../../support/in-full.ts';
+import ledger, { ledgerAt } from '../../support/machines/ledger-machine.ts';
+import { loadReleasedLedger, type StartLedger } from '../../support/machines/released-ledger.ts';
+import { warningsOf } from '../../support/warnings.ts';
 
 const test = suite('seeded histories of a folder');
 /** `CONCLAVE_TEST_SEEDS` asks for another count. */

@@ -1,7 +1,7 @@
 /** A state machine whose entries say how it behaves. Only `Command.threadId` is not deterministic. */
 import { fail } from 'node:assert';
 import { threadId } from 'node:worker_threads';
-import type { StateMachine } from '../../../src/index.js';
+import type { StateMachine } from '../../../src/index.ts';
 
 export const Command = {
   count: 0,

@@ -7,16 +7,16 @@ import { rejects } from 'node:assert/strict';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { restoreSnapshot, type Cluster, type ClusterOptions } from '../../../src/index.js';
-import { snapshotAll, withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
-import orders, { ordersAt } from '../../support/machines/order-machine.js';
-import { ask, withService } from '../../support/service/service.js';
-import { rewriteSnapshot } from '../../support/storage/damaged-files.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { warningsOf } from '../../support/warnings.js';
-import { entryOf, scriptedMachine } from './scripted-machine.js';
+import { restoreSnapshot, type Cluster, type ClusterOptions } from '../../../src/index.ts';
+import { snapshotAll, withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import ledger, { ledgerAt } from '../../support/machines/ledger-machine.ts';
+import orders, { ordersAt } from '../../support/machines/order-machine.ts';
+import { ask, withService } from '../../support/service/service.ts';
+import { rewriteSnapshot } from '../../support/storage/damaged-files.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { warningsOf } from '../../support/warnings.ts';
+import { entryOf, scriptedMachine } from './scripted-machine.ts';
 
 const test = suite('replicas: the verdict');
 const DIVERGED = (error: { code: string; details: { reason?: string } }) =>

@@ -7,12 +7,12 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { leaderAndFollowers, registerBrokers, snapshotAll, whileWriting, withCluster } from '../../support/clusters.js';
-import ledger, { ledgerAt } from '../../support/machines/ledger-machine.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { eventually } from '../../support/deadline.js';
-import { rewriteSnapshot } from '../../support/storage/damaged-files.js';
-import till from '../../support/machines/till-machine.js';
+import { leaderAndFollowers, registerBrokers, snapshotAll, whileWriting, withCluster } from '../../support/clusters.ts';
+import ledger, { ledgerAt } from '../../support/machines/ledger-machine.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { eventually } from '../../support/deadline.ts';
+import { rewriteSnapshot } from '../../support/storage/damaged-files.ts';
+import till from '../../support/machines/till-machine.ts';
 
 const test = suite('verify');
 const OPTIONS = { stateMachine: ledgerAt(), proposalTimeoutMs: 60_000 };

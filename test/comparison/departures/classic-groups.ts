@@ -1,8 +1,8 @@
 /** Departures of classic groups, and of the offsets of all groups. */
-import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
-import { hasSucceeded, type Departure, type Difference } from '../departure.js';
-import type { Json } from '../normaliser.js';
-import { FORGETS_GROUP } from '../scenarios/shared/classic-operations.js';
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.ts';
+import { hasSucceeded, type Departure, type Difference } from '../departure.ts';
+import type { Json } from '../normaliser.ts';
+import { FORGETS_GROUP } from '../scenarios/shared/classic-operations.ts';
 
 function hasError(response: Json, errorCode: number): boolean {
   return new RegExp(`"errorCode":${errorCode}\\b`).test(JSON.stringify(response));

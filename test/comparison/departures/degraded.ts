@@ -1,6 +1,6 @@
 /** Departures while a broker is down. */
-import type { Departure, Difference } from '../departure.js';
-import { AWAITS_OFFLINE_PARTITION } from '../scenarios/shared/producers.js';
+import type { Departure, Difference } from '../departure.ts';
+import { AWAITS_OFFLINE_PARTITION } from '../scenarios/shared/producers.ts';
 
 /** Whether DescribeTransactions has shown a transaction that lacked markers, and last showed that none does. */
 function hasResumed(earlier: Difference['earlier']): boolean {

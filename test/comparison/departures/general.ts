@@ -1,6 +1,6 @@
 /** Departures of all APIs, and of those for topics, settings and the cluster. */
-import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
-import type { Departure } from '../departure.js';
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.ts';
+import type { Departure } from '../departure.ts';
 
 export const departures: readonly Departure[] = [
   {

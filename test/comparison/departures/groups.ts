@@ -1,8 +1,8 @@
 /** Departures of groups of the consumer protocol (KIP-848), and of those with members of both protocols. */
-import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
-import type { Departure, Difference } from '../departure.js';
-import { SITUATION, type Situation } from '../scenarios/shared/group-situations.js';
-import { errorsIn } from '../sequence.js';
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.ts';
+import type { Departure, Difference } from '../departure.ts';
+import { SITUATION, type Situation } from '../scenarios/shared/group-situations.ts';
+import { errorsIn } from '../sequence.ts';
 
 /** The errors of each request that was sent in this situation, up to the one that differs. */
 function outcomesOf(situation: Situation, { earlier, responses: [kafka] }: Difference): (number | string)[][] {

@@ -1,6 +1,6 @@
 /** Departures of brokers with an older `kafkaVersion` from that release. */
-import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
-import type { Departure } from '../departure.js';
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.ts';
+import type { Departure } from '../departure.ts';
 
 const OF_ZOOKEEPER =
   /^(Duplicate (replica|brokers)|Empty replica|Replica assignment has|Cannot have replication|Inconsistent replication|Unknown broker|All partitions should|The topic authorization)/;

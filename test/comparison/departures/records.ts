@@ -1,6 +1,6 @@
 /** Departures in producing and fetching. */
-import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
-import type { Departure, Difference } from '../departure.js';
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.ts';
+import type { Departure, Difference } from '../departure.ts';
 
 interface Listed {
   readonly topics: readonly {

@@ -1,7 +1,7 @@
 /** Departures of the APIs for transactions and security. */
-import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
-import { hasSucceeded, type Departure } from '../departure.js';
-import type { Json } from '../normaliser.js';
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.ts';
+import { hasSucceeded, type Departure } from '../departure.ts';
+import type { Json } from '../normaliser.ts';
 
 /** The value of a marker ends with the coordinator's epoch. The record then has no headers. */
 const withoutEpoch = (text: Json | undefined): unknown =>

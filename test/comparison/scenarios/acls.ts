@@ -1,13 +1,13 @@
 /** CreateAcls, DescribeAcls and DeleteAcls with all kinds of filters, and the operations that the rules then allow. */
 import * as fc from 'fast-check';
-import { Operation, PatternType, Permission, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';
-import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
-import { describeCluster, metadata } from '../../../src/kafka/protocol/schemas/cluster.js';
-import { createAcls, deleteAcls, describeAcls } from '../../../src/kafka/protocol/schemas/security.js';
-import type { Clients } from '../clients.js';
-import { isForeign } from '../names.js';
-import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
-import { createTopic } from './shared/topics.js';
+import { Operation, PatternType, Permission, ResourceType } from '../../../src/kafka/broker/security/access-rules.ts';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.ts';
+import { describeCluster, metadata } from '../../../src/kafka/protocol/schemas/cluster.ts';
+import { createAcls, deleteAcls, describeAcls } from '../../../src/kafka/protocol/schemas/security.ts';
+import type { Clients } from '../clients.ts';
+import { isForeign } from '../names.ts';
+import { defineScenario, mostly, operation, versionOf } from '../scenario.ts';
+import { createTopic } from './shared/topics.ts';
 
 const { Topic, Group, Cluster, TransactionalId, User } = ResourceType;
 const { Literal, Prefixed, Match } = PatternType;

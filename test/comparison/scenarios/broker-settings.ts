@@ -2,17 +2,17 @@
  * The settings of brokers change while the cluster runs, and topics follow. Their types and defaults are compared too.
  */
 import * as fc from 'fast-check';
-import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.ts';
 import {
   alterConfigs,
   describeConfigs,
   incrementalAlterConfigs,
-} from '../../../src/kafka/protocol/schemas/administration.js';
-import { produce } from '../../../src/kafka/protocol/schemas/records.js';
-import { BROKER_IDS } from '../clients.js';
-import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
-import { encode } from './shared/batches.js';
-import { createTopic, TIMEOUT_MS } from './shared/topics.js';
+} from '../../../src/kafka/protocol/schemas/administration.ts';
+import { produce } from '../../../src/kafka/protocol/schemas/records.ts';
+import { BROKER_IDS } from '../clients.ts';
+import { defineScenario, mostly, operation, versionOf } from '../scenario.ts';
+import { encode } from './shared/batches.ts';
+import { createTopic, TIMEOUT_MS } from './shared/topics.ts';
 
 const TOPIC = 2;
 const BROKER = 4;

@@ -2,8 +2,8 @@
  * The mistakes that programs commonly make, one by one, so that each release shows its code and its message for them.
  */
 import * as fc from 'fast-check';
-import { Operation, PatternType, Permission, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';
-import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
+import { Operation, PatternType, Permission, ResourceType } from '../../../src/kafka/broker/security/access-rules.ts';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.ts';
 import {
   alterConfigs,
   alterPartitionReassignments,
@@ -13,18 +13,18 @@ import {
   describeConfigs,
   electLeaders,
   incrementalAlterConfigs,
-} from '../../../src/kafka/protocol/schemas/administration.js';
-import { saslAuthenticate, saslHandshake } from '../../../src/kafka/protocol/schemas/authentication.js';
-import { metadata } from '../../../src/kafka/protocol/schemas/cluster.js';
-import { consumerGroupHeartbeat, describeGroups, findCoordinator } from '../../../src/kafka/protocol/schemas/groups.js';
-import { alterClientQuotas } from '../../../src/kafka/protocol/schemas/quotas.js';
-import { createAcls } from '../../../src/kafka/protocol/schemas/security.js';
-import { produce } from '../../../src/kafka/protocol/schemas/records.js';
-import { TOPIC_SETTINGS } from '../../../src/metadata/settings/topic-settings.js';
-import type { Clients } from '../clients.js';
-import { defineScenario, operation, type Settings } from '../scenario.js';
-import { encode, PAST } from './shared/batches.js';
-import { createTopic, TIMEOUT_MS, UNKNOWN_ID } from './shared/topics.js';
+} from '../../../src/kafka/protocol/schemas/administration.ts';
+import { saslAuthenticate, saslHandshake } from '../../../src/kafka/protocol/schemas/authentication.ts';
+import { metadata } from '../../../src/kafka/protocol/schemas/cluster.ts';
+import { consumerGroupHeartbeat, describeGroups, findCoordinator } from '../../../src/kafka/protocol/schemas/groups.ts';
+import { alterClientQuotas } from '../../../src/kafka/protocol/schemas/quotas.ts';
+import { createAcls } from '../../../src/kafka/protocol/schemas/security.ts';
+import { produce } from '../../../src/kafka/protocol/schemas/records.ts';
+import { TOPIC_SETTINGS } from '../../../src/metadata/settings/topic-settings.ts';
+import type { Clients } from '../clients.ts';
+import { defineScenario, operation, type Settings } from '../scenario.ts';
+import { encode, PAST } from './shared/batches.ts';
+import { createTopic, TIMEOUT_MS, UNKNOWN_ID } from './shared/topics.ts';
 
 type Lists = readonly (readonly number[])[];
 

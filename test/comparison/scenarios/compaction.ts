@@ -1,14 +1,14 @@
 /** What remains of a compacted topic. */
 import * as fc from 'fast-check';
-import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
-import { readRecords } from '../../../src/kafka/protocol/records.js';
-import { incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.js';
-import { fetch, produce } from '../../../src/kafka/protocol/schemas/records.js';
-import type { StoredRecord } from '../../../src/kafka/protocol/stored-records.js';
-import type { Clients } from '../clients.js';
-import { defineScenario, operation } from '../scenario.js';
-import { encode, PAST, type GivenBatch } from './shared/batches.js';
-import { createTopic, TIMEOUT_MS } from './shared/topics.js';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.ts';
+import { readRecords } from '../../../src/kafka/protocol/records.ts';
+import { incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.ts';
+import { fetch, produce } from '../../../src/kafka/protocol/schemas/records.ts';
+import type { StoredRecord } from '../../../src/kafka/protocol/stored-records.ts';
+import type { Clients } from '../clients.ts';
+import { defineScenario, operation } from '../scenario.ts';
+import { encode, PAST, type GivenBatch } from './shared/batches.ts';
+import { createTopic, TIMEOUT_MS } from './shared/topics.ts';
 
 const TOPIC = 2;
 const SET = 0;

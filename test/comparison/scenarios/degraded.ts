@@ -3,17 +3,17 @@
  * coordinators have moved.
  */
 import * as fc from 'fast-check';
-import { must } from '../../../src/base/errors/assert.js';
-import { produce } from '../../../src/kafka/protocol/schemas/records.js';
-import { describeProducers } from '../../../src/kafka/protocol/schemas/transactions.js';
-import { defineScenario, operation, versionOf, type Operation, type Scenario } from '../scenario.js';
-import { scenarios as fetching } from './fetch.js';
-import { scenarios as groups } from './groups.js';
-import { encode, PAST } from './shared/batches.js';
-import { join, sync } from './shared/classic-operations.js';
-import { findCoordinators } from './shared/group-lookups.js';
-import type { GroupState } from './shared/group-members.js';
-import { broker, idOf, PLACES, type Logs } from './shared/logs.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { produce } from '../../../src/kafka/protocol/schemas/records.ts';
+import { describeProducers } from '../../../src/kafka/protocol/schemas/transactions.ts';
+import { defineScenario, operation, versionOf, type Operation, type Scenario } from '../scenario.ts';
+import { scenarios as fetching } from './fetch.ts';
+import { scenarios as groups } from './groups.ts';
+import { encode, PAST } from './shared/batches.ts';
+import { join, sync } from './shared/classic-operations.ts';
+import { findCoordinators } from './shared/group-lookups.ts';
+import type { GroupState } from './shared/group-members.ts';
+import { broker, idOf, PLACES, type Logs } from './shared/logs.ts';
 import {
   awaitReplicas,
   createLaidOut,
@@ -23,12 +23,12 @@ import {
   restartBroker,
   stopBroker,
   type Minimums,
-} from './shared/outage-operations.js';
-import { addPartitions, awaitOutcome, sender, type Producing } from './shared/producers.js';
-import { ownPartitions, TIMEOUT_MS } from './shared/topics.js';
-import { scenarios as topics } from './topics.js';
-import { scenarios as transactionOffsets } from './transaction-offsets.js';
-import { scenarios as transactions } from './transactions.js';
+} from './shared/outage-operations.ts';
+import { addPartitions, awaitOutcome, sender, type Producing } from './shared/producers.ts';
+import { ownPartitions, TIMEOUT_MS } from './shared/topics.ts';
+import { scenarios as topics } from './topics.ts';
+import { scenarios as transactionOffsets } from './transaction-offsets.ts';
+import { scenarios as transactions } from './transactions.ts';
 
 interface Degraded {
   readonly minimums: Minimums;

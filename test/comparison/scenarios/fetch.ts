@@ -2,14 +2,14 @@
  * Consumers fetch with all their limits, with and without sessions, while logs grow, shrink and change their leaders.
  */
 import * as fc from 'fast-check';
-import type { ResponseOf } from '../../../src/kafka/protocol/api.js';
-import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
-import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
-import { deleteTopics } from '../../../src/kafka/protocol/schemas/administration.js';
-import { fetch, produce } from '../../../src/kafka/protocol/schemas/records.js';
-import type { Clients } from '../clients.js';
-import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
-import { encode, PAST } from './shared/batches.js';
+import type { ResponseOf } from '../../../src/kafka/protocol/api.ts';
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.ts';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.ts';
+import { deleteTopics } from '../../../src/kafka/protocol/schemas/administration.ts';
+import { fetch, produce } from '../../../src/kafka/protocol/schemas/records.ts';
+import type { Clients } from '../clients.ts';
+import { defineScenario, mostly, operation, versionOf } from '../scenario.ts';
+import { encode, PAST } from './shared/batches.ts';
 import {
   ASSIGNMENTS,
   boundsOf,
@@ -32,8 +32,8 @@ import {
   remove,
   type Logs,
   type Place,
-} from './shared/logs.js';
-import { createTopic, TIMEOUT_MS } from './shared/topics.js';
+} from './shared/logs.ts';
+import { createTopic, TIMEOUT_MS } from './shared/topics.ts';
 
 interface Session {
   id: number;

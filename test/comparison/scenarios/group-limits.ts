@@ -1,17 +1,17 @@
 /** Groups at their limits: large requests, regular expressions, settings, the uniform assignor and timeouts. */
 import * as fc from 'fast-check';
-import { must } from '../../../src/base/errors/assert.js';
-import { Operation, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';
-import type { ResponseOf } from '../../../src/kafka/protocol/api.js';
-import { describeConfigs, incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.js';
-import * as apis from '../../../src/kafka/protocol/schemas/groups.js';
-import { createAcls } from '../../../src/kafka/protocol/schemas/security.js';
-import type { Clients } from '../clients.js';
-import { defineScenario, mostly, operation } from '../scenario.js';
-import { join, MIN_SESSION_MS, sync } from './shared/classic-operations.js';
-import { beat, heartbeatOf } from './shared/consumer-operations.js';
-import { describe } from './shared/group-administration.js';
-import { findCoordinators } from './shared/group-lookups.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { Operation, ResourceType } from '../../../src/kafka/broker/security/access-rules.ts';
+import type { ResponseOf } from '../../../src/kafka/protocol/api.ts';
+import { describeConfigs, incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.ts';
+import * as apis from '../../../src/kafka/protocol/schemas/groups.ts';
+import { createAcls } from '../../../src/kafka/protocol/schemas/security.ts';
+import type { Clients } from '../clients.ts';
+import { defineScenario, mostly, operation } from '../scenario.ts';
+import { join, MIN_SESSION_MS, sync } from './shared/classic-operations.ts';
+import { beat, heartbeatOf } from './shared/consumer-operations.ts';
+import { describe } from './shared/group-administration.ts';
+import { findCoordinators } from './shared/group-lookups.ts';
 import {
   createTopics,
   groupState,
@@ -20,8 +20,8 @@ import {
   topicNameOf,
   type GroupState,
   type Member,
-} from './shared/group-members.js';
-import { createTopic } from './shared/topics.js';
+} from './shared/group-members.ts';
+import { createTopic } from './shared/topics.ts';
 
 const GROUP_RESOURCE = 32;
 const SESSION = 'consumer.session.timeout.ms';

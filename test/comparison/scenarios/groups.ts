@@ -1,13 +1,13 @@
 /** Consumer groups under the classic protocol, the consumer protocol, and both at once. */
 import * as fc from 'fast-check';
-import { createAcls } from '../../../src/kafka/protocol/schemas/security.js';
-import { Operation, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';
-import { defineScenario, operation } from '../scenario.js';
-import { classicOperations, MIN_SESSION_MS } from './shared/classic-operations.js';
-import { consumerOperations } from './shared/consumer-operations.js';
-import { administration } from './shared/group-administration.js';
-import { createTopics, groupState, type GroupState } from './shared/group-members.js';
-import { findCoordinators } from './shared/group-lookups.js';
+import { createAcls } from '../../../src/kafka/protocol/schemas/security.ts';
+import { Operation, ResourceType } from '../../../src/kafka/broker/security/access-rules.ts';
+import { defineScenario, operation } from '../scenario.ts';
+import { classicOperations, MIN_SESSION_MS } from './shared/classic-operations.ts';
+import { consumerOperations } from './shared/consumer-operations.ts';
+import { administration } from './shared/group-administration.ts';
+import { createTopics, groupState, type GroupState } from './shared/group-members.ts';
+import { findCoordinators } from './shared/group-lookups.ts';
 
 const LITERAL = 3;
 const ALLOW = 3;

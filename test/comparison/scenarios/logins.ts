@@ -1,20 +1,20 @@
 /** What a client sends first: ApiVersions, the exchanges of SASL, and old versions. Also the users of SCRAM. */
 import * as fc from 'fast-check';
-import { must } from '../../../src/base/errors/assert.js';
-import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
-import { createTopics, deleteTopics } from '../../../src/kafka/protocol/schemas/administration.js';
-import { saslAuthenticate, saslHandshake } from '../../../src/kafka/protocol/schemas/authentication.js';
-import { apiVersions, describeCluster, metadata } from '../../../src/kafka/protocol/schemas/cluster.js';
-import { offsetCommit, offsetFetch } from '../../../src/kafka/protocol/schemas/groups.js';
-import { fetch, listOffsets, produce } from '../../../src/kafka/protocol/schemas/records.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.ts';
+import { createTopics, deleteTopics } from '../../../src/kafka/protocol/schemas/administration.ts';
+import { saslAuthenticate, saslHandshake } from '../../../src/kafka/protocol/schemas/authentication.ts';
+import { apiVersions, describeCluster, metadata } from '../../../src/kafka/protocol/schemas/cluster.ts';
+import { offsetCommit, offsetFetch } from '../../../src/kafka/protocol/schemas/groups.ts';
+import { fetch, listOffsets, produce } from '../../../src/kafka/protocol/schemas/records.ts';
 import {
   alterUserScramCredentials,
   describeUserScramCredentials,
-} from '../../../src/kafka/protocol/schemas/security.js';
-import { keysOfSalted, makeProof, saltPassword, SCRAM_MECHANISMS } from '../../../src/kafka/protocol/scram-proof.js';
-import type { Clients } from '../clients.js';
-import { PASSWORD } from '../names.js';
-import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
+} from '../../../src/kafka/protocol/schemas/security.ts';
+import { keysOfSalted, makeProof, saltPassword, SCRAM_MECHANISMS } from '../../../src/kafka/protocol/scram-proof.ts';
+import type { Clients } from '../clients.ts';
+import { PASSWORD } from '../names.ts';
+import { defineScenario, mostly, operation, versionOf } from '../scenario.ts';
 
 /** Each conversation has a connection of its own. */
 interface State {

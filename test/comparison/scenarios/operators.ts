@@ -3,19 +3,19 @@
  * Kafka.
  */
 import * as fc from 'fast-check';
-import { must } from '../../../src/base/errors/assert.js';
-import { oldestInKafka } from '../../../src/kafka/broker/apis/shared/old-versions.js';
-import { CLUSTER_NAME, Operation, Permission, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';
-import type { Api } from '../../../src/kafka/protocol/api.js';
-import { NO_UUID, type Draft, type Fields } from '../../../src/kafka/protocol/fields.js';
-import { describeCluster, describeLogDirs } from '../../../src/kafka/protocol/schemas/cluster.js';
-import * as operators from '../../../src/kafka/protocol/schemas/operators.js';
-import { initProducerId } from '../../../src/kafka/protocol/schemas/records.js';
-import { createAcls } from '../../../src/kafka/protocol/schemas/security.js';
-import { addPartitionsToTxn } from '../../../src/kafka/protocol/schemas/transactions.js';
-import type { Clients } from '../clients.js';
-import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
-import { createTopic } from './shared/topics.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { oldestInKafka } from '../../../src/kafka/broker/apis/shared/old-versions.ts';
+import { CLUSTER_NAME, Operation, Permission, ResourceType } from '../../../src/kafka/broker/security/access-rules.ts';
+import type { Api } from '../../../src/kafka/protocol/api.ts';
+import { NO_UUID, type Draft, type Fields } from '../../../src/kafka/protocol/fields.ts';
+import { describeCluster, describeLogDirs } from '../../../src/kafka/protocol/schemas/cluster.ts';
+import * as operators from '../../../src/kafka/protocol/schemas/operators.ts';
+import { initProducerId } from '../../../src/kafka/protocol/schemas/records.ts';
+import { createAcls } from '../../../src/kafka/protocol/schemas/security.ts';
+import { addPartitionsToTxn } from '../../../src/kafka/protocol/schemas/transactions.ts';
+import type { Clients } from '../clients.ts';
+import { defineScenario, mostly, operation, versionOf } from '../scenario.ts';
+import { createTopic } from './shared/topics.ts';
 
 interface State {
   clusterId: string;

@@ -1,22 +1,22 @@
 /** Every API, sent by a user with some of the permissions that it needs. */
 import * as fc from 'fast-check';
-import { must } from '../../../src/base/errors/assert.js';
-import { oldestInKafka } from '../../../src/kafka/broker/apis/shared/old-versions.js';
-import { CLUSTER_NAME, Operation, Permission, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';
-import type { Api, ResponseOf } from '../../../src/kafka/protocol/api.js';
-import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
-import { NO_UUID, type Draft, type Fields } from '../../../src/kafka/protocol/fields.js';
-import { batchOf } from '../../../src/kafka/protocol/records.js';
-import * as admin from '../../../src/kafka/protocol/schemas/administration.js';
-import * as cluster from '../../../src/kafka/protocol/schemas/cluster.js';
-import * as groups from '../../../src/kafka/protocol/schemas/groups.js';
-import * as quotas from '../../../src/kafka/protocol/schemas/quotas.js';
-import * as records from '../../../src/kafka/protocol/schemas/records.js';
-import * as security from '../../../src/kafka/protocol/schemas/security.js';
-import * as transactions from '../../../src/kafka/protocol/schemas/transactions.js';
-import type { Clients } from '../clients.js';
-import { defineScenario, operation } from '../scenario.js';
-import { createTopic, TIMEOUT_MS as timeoutMs, UNKNOWN_ID } from './shared/topics.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { oldestInKafka } from '../../../src/kafka/broker/apis/shared/old-versions.ts';
+import { CLUSTER_NAME, Operation, Permission, ResourceType } from '../../../src/kafka/broker/security/access-rules.ts';
+import type { Api, ResponseOf } from '../../../src/kafka/protocol/api.ts';
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.ts';
+import { NO_UUID, type Draft, type Fields } from '../../../src/kafka/protocol/fields.ts';
+import { batchOf } from '../../../src/kafka/protocol/records.ts';
+import * as admin from '../../../src/kafka/protocol/schemas/administration.ts';
+import * as cluster from '../../../src/kafka/protocol/schemas/cluster.ts';
+import * as groups from '../../../src/kafka/protocol/schemas/groups.ts';
+import * as quotas from '../../../src/kafka/protocol/schemas/quotas.ts';
+import * as records from '../../../src/kafka/protocol/schemas/records.ts';
+import * as security from '../../../src/kafka/protocol/schemas/security.ts';
+import * as transactions from '../../../src/kafka/protocol/schemas/transactions.ts';
+import type { Clients } from '../clients.ts';
+import { defineScenario, operation } from '../scenario.ts';
+import { createTopic, TIMEOUT_MS as timeoutMs, UNKNOWN_ID } from './shared/topics.ts';
 
 /** The ids of the topics. */
 type State = Map<string, string>;

@@ -1,14 +1,14 @@
 /** Producers write valid and flawed batches to topics with all the settings that judge or change a batch. */
 import * as fc from 'fast-check';
-import { CODECS } from '../../../src/kafka/protocol/compression.js';
-import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
-import type { Sender } from '../../../src/kafka/protocol/record-batch.js';
-import { incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.js';
-import { initProducerId, produce } from '../../../src/kafka/protocol/schemas/records.js';
-import { describeProducers } from '../../../src/kafka/protocol/schemas/transactions.js';
-import type { Clients } from '../clients.js';
-import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
-import { encode, FLAWS, PAST, type GivenBatch } from './shared/batches.js';
+import { CODECS } from '../../../src/kafka/protocol/compression.ts';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.ts';
+import type { Sender } from '../../../src/kafka/protocol/record-batch.ts';
+import { incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.ts';
+import { initProducerId, produce } from '../../../src/kafka/protocol/schemas/records.ts';
+import { describeProducers } from '../../../src/kafka/protocol/schemas/transactions.ts';
+import type { Clients } from '../clients.ts';
+import { defineScenario, mostly, operation, versionOf } from '../scenario.ts';
+import { encode, FLAWS, PAST, type GivenBatch } from './shared/batches.ts';
 import {
   ASSIGNMENTS,
   boundsOf,
@@ -26,8 +26,8 @@ import {
   remove,
   type Logs,
   type Place,
-} from './shared/logs.js';
-import { createTopic } from './shared/topics.js';
+} from './shared/logs.ts';
+import { createTopic } from './shared/topics.ts';
 
 interface Sent {
   readonly sender: Sender;

@@ -1,7 +1,7 @@
 /** AlterClientQuotas and DescribeClientQuotas for users, client ids and addresses. */
 import * as fc from 'fast-check';
-import { alterClientQuotas, describeClientQuotas } from '../../../src/kafka/protocol/schemas/quotas.js';
-import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
+import { alterClientQuotas, describeClientQuotas } from '../../../src/kafka/protocol/schemas/quotas.ts';
+import { defineScenario, mostly, operation, versionOf } from '../scenario.ts';
 
 const entityType = mostly(fc.constantFrom('user', 'client-id'), 'ip', 'ip', 'unknown', '');
 const entityName = mostly(fc.constantFrom('@a', '@a', '@b', null), '');

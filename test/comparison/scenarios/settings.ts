@@ -6,13 +6,13 @@ import {
   describeConfigs,
   incrementalAlterConfigs,
   listConfigResources,
-} from '../../../src/kafka/protocol/schemas/administration.js';
-import { describeQuorum } from '../../../src/kafka/protocol/schemas/cluster.js';
-import { allowedValues, type ValueRule } from '../../../src/metadata/settings/setting-values.js';
-import { TOPIC_SETTINGS } from '../../../src/metadata/settings/topic-settings.js';
-import { BROKER_IDS } from '../clients.js';
-import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
-import { createTopic, TIMEOUT_MS } from './shared/topics.js';
+} from '../../../src/kafka/protocol/schemas/administration.ts';
+import { describeQuorum } from '../../../src/kafka/protocol/schemas/cluster.ts';
+import { allowedValues, type ValueRule } from '../../../src/metadata/settings/setting-values.ts';
+import { TOPIC_SETTINGS } from '../../../src/metadata/settings/topic-settings.ts';
+import { BROKER_IDS } from '../clients.ts';
+import { defineScenario, mostly, operation, versionOf } from '../scenario.ts';
+import { createTopic, TIMEOUT_MS } from './shared/topics.ts';
 
 const TOPIC = 2;
 const BROKER = 4;

@@ -1,15 +1,15 @@
 /** The members and settings of share groups, and what the APIs of other groups make of their ids. */
 import * as fc from 'fast-check';
-import { must } from '../../../src/base/errors/assert.js';
-import { Operation, ResourceType } from '../../../src/kafka/broker/security/access-rules.js';
-import type { ResponseOf } from '../../../src/kafka/protocol/api.js';
-import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
-import { describeConfigs, incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.js';
-import * as apis from '../../../src/kafka/protocol/schemas/groups.js';
-import { createAcls } from '../../../src/kafka/protocol/schemas/security.js';
-import { shareGroupDescribe, shareGroupHeartbeat } from '../../../src/kafka/protocol/schemas/share-groups.js';
-import type { Clients } from '../clients.js';
-import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { Operation, ResourceType } from '../../../src/kafka/broker/security/access-rules.ts';
+import type { ResponseOf } from '../../../src/kafka/protocol/api.ts';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.ts';
+import { describeConfigs, incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.ts';
+import * as apis from '../../../src/kafka/protocol/schemas/groups.ts';
+import { createAcls } from '../../../src/kafka/protocol/schemas/security.ts';
+import { shareGroupDescribe, shareGroupHeartbeat } from '../../../src/kafka/protocol/schemas/share-groups.ts';
+import type { Clients } from '../clients.ts';
+import { defineScenario, mostly, operation, versionOf } from '../scenario.ts';
 import {
   createTopics,
   groupState,
@@ -19,7 +19,7 @@ import {
   topicsGiven,
   type GroupState,
   type Member,
-} from './shared/group-members.js';
+} from './shared/group-members.ts';
 
 const GROUP_RESOURCE = 32;
 const LITERAL = 3;

@@ -1,15 +1,15 @@
 /** Share sessions, locks, acknowledgements and start offsets, on one partition. */
 import * as fc from 'fast-check';
-import { must } from '../../../src/base/errors/assert.js';
-import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
-import { incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.js';
-import * as operators from '../../../src/kafka/protocol/schemas/operators.js';
-import { produce } from '../../../src/kafka/protocol/schemas/records.js';
-import * as apis from '../../../src/kafka/protocol/schemas/share-records.js';
-import type { Clients } from '../clients.js';
-import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
-import { encode } from './shared/batches.js';
-import { createTopic, TIMEOUT_MS } from './shared/topics.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.ts';
+import { incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.ts';
+import * as operators from '../../../src/kafka/protocol/schemas/operators.ts';
+import { produce } from '../../../src/kafka/protocol/schemas/records.ts';
+import * as apis from '../../../src/kafka/protocol/schemas/share-records.ts';
+import type { Clients } from '../clients.ts';
+import { defineScenario, mostly, operation, versionOf } from '../scenario.ts';
+import { encode } from './shared/batches.ts';
+import { createTopic, TIMEOUT_MS } from './shared/topics.ts';
 
 const GROUP_RESOURCE = 32;
 const GAP = 0;

@@ -3,20 +3,20 @@
  * topology has an even number of them for the two members.
  */
 import * as fc from 'fast-check';
-import { must } from '../../../src/base/errors/assert.js';
-import type { RequestOf, ResponseOf } from '../../../src/kafka/protocol/api.js';
-import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
-import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
-import { createPartitions, incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.js';
-import { metadata } from '../../../src/kafka/protocol/schemas/cluster.js';
-import * as apis from '../../../src/kafka/protocol/schemas/streams-groups.js';
-import { Status, type Tasks } from '../../../src/metadata/groups/streams/model.js';
-import type { Clients } from '../clients.js';
-import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
-import { administration } from './shared/group-administration.js';
-import { createTopics, flawGiven, groupState, identityOf, LONG_MS, routeOf } from './shared/group-members.js';
-import type { Flaw, GroupState } from './shared/group-members.js';
-import { createTopic, TIMEOUT_MS } from './shared/topics.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { RequestOf, ResponseOf } from '../../../src/kafka/protocol/api.ts';
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.ts';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.ts';
+import { createPartitions, incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.ts';
+import { metadata } from '../../../src/kafka/protocol/schemas/cluster.ts';
+import * as apis from '../../../src/kafka/protocol/schemas/streams-groups.ts';
+import { Status, type Tasks } from '../../../src/metadata/groups/streams/model.ts';
+import type { Clients } from '../clients.ts';
+import { defineScenario, mostly, operation, versionOf } from '../scenario.ts';
+import { administration } from './shared/group-administration.ts';
+import { createTopics, flawGiven, groupState, identityOf, LONG_MS, routeOf } from './shared/group-members.ts';
+import type { Flaw, GroupState } from './shared/group-members.ts';
+import { createTopic, TIMEOUT_MS } from './shared/topics.ts';
 
 type Request = RequestOf<typeof apis.streamsGroupHeartbeat>;
 type Subtopology = NonNullable<Request['topology']>['subtopologies'][number];

@@ -1,7 +1,7 @@
 /** Topics are created, grown, described, moved and deleted. */
 import * as fc from 'fast-check';
-import { INTERNAL_TOPICS } from '../../../src/kafka/protocol/internal-topics.js';
-import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
+import { INTERNAL_TOPICS } from '../../../src/kafka/protocol/internal-topics.ts';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.ts';
 import {
   alterPartitionReassignments,
   createPartitions,
@@ -9,11 +9,11 @@ import {
   deleteTopics,
   electLeaders,
   listPartitionReassignments,
-} from '../../../src/kafka/protocol/schemas/administration.js';
-import { describeCluster, describeTopicPartitions, metadata } from '../../../src/kafka/protocol/schemas/cluster.js';
-import { BROKER_IDS, type Clients } from '../clients.js';
-import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
-import { createTopic, finishReassignments, noteStalledReassignment, TIMEOUT_MS, UNKNOWN_ID } from './shared/topics.js';
+} from '../../../src/kafka/protocol/schemas/administration.ts';
+import { describeCluster, describeTopicPartitions, metadata } from '../../../src/kafka/protocol/schemas/cluster.ts';
+import { BROKER_IDS, type Clients } from '../clients.ts';
+import { defineScenario, mostly, operation, versionOf } from '../scenario.ts';
+import { createTopic, finishReassignments, noteStalledReassignment, TIMEOUT_MS, UNKNOWN_ID } from './shared/topics.ts';
 
 /** The id that each name had last. */
 type Ids = Map<string, string>;

@@ -1,8 +1,8 @@
 /** Offsets in transactions, while a group of either protocol rebalances, commits, and is deleted. */
 import * as fc from 'fast-check';
-import { must } from '../../../src/base/errors/assert.js';
-import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
-import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.ts';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.ts';
 import {
   consumerGroupHeartbeat,
   deleteGroups,
@@ -12,10 +12,10 @@ import {
   offsetDelete,
   offsetFetch,
   syncGroup,
-} from '../../../src/kafka/protocol/schemas/groups.js';
-import { txnOffsetCommit } from '../../../src/kafka/protocol/schemas/transactions.js';
-import type { Clients } from '../clients.js';
-import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
+} from '../../../src/kafka/protocol/schemas/groups.ts';
+import { txnOffsetCommit } from '../../../src/kafka/protocol/schemas/transactions.ts';
+import type { Clients } from '../clients.ts';
+import { defineScenario, mostly, operation, versionOf } from '../scenario.ts';
 import {
   act,
   addGroup,
@@ -32,8 +32,8 @@ import {
   startAll,
   starts,
   type Producing,
-} from './shared/producers.js';
-import { createTopic, UNKNOWN_ID } from './shared/topics.js';
+} from './shared/producers.ts';
+import { createTopic, UNKNOWN_ID } from './shared/topics.ts';
 
 interface Member {
   memberId: string;

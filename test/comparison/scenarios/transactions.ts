@@ -1,16 +1,16 @@
 /** Transactions with messages: both protocols, fencing, retries, timeouts, changes of leaders, and what readers see. */
 import * as fc from 'fast-check';
-import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
-import { batchOf } from '../../../src/kafka/protocol/records.js';
-import { fetch, initProducerId, listOffsets, produce } from '../../../src/kafka/protocol/schemas/records.js';
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.ts';
+import { batchOf } from '../../../src/kafka/protocol/records.ts';
+import { fetch, initProducerId, listOffsets, produce } from '../../../src/kafka/protocol/schemas/records.ts';
 import {
   addOffsetsToTxn,
   addPartitionsToTxn,
   describeProducers,
   listTransactions,
-} from '../../../src/kafka/protocol/schemas/transactions.js';
-import type { Clients } from '../clients.js';
-import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
+} from '../../../src/kafka/protocol/schemas/transactions.ts';
+import type { Clients } from '../clients.ts';
+import { defineScenario, mostly, operation, versionOf } from '../scenario.ts';
 import {
   act,
   addGroup,
@@ -30,8 +30,8 @@ import {
   startAll,
   starts,
   type Producing,
-} from './shared/producers.js';
-import { createTopic, moveLeader, TIMEOUT_MS, UNKNOWN_ID } from './shared/topics.js';
+} from './shared/producers.ts';
+import { createTopic, moveLeader, TIMEOUT_MS, UNKNOWN_ID } from './shared/topics.ts';
 
 interface State extends Producing {
   topicId: string;

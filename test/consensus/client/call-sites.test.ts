@@ -1,11 +1,11 @@
 /** How many calls get their stack captured. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { CallSites } from '../../../src/consensus/client/call-sites.js';
-import { createProposer } from '../../../src/consensus/client/proposer.js';
-import { MachineClients } from '../../../src/definitions/client/machine-clients.js';
-import { defineText } from '../node/driven-store.js';
-import { Bench } from './client-suite.js';
+import { CallSites } from '../../../src/consensus/client/call-sites.ts';
+import { createProposer } from '../../../src/consensus/client/proposer.ts';
+import { MachineClients } from '../../../src/definitions/client/machine-clients.ts';
+import { defineText } from '../node/driven-store.ts';
+import { Bench } from './client-suite.ts';
 
 test('a load gets few captures, and the full limit returns after it', () => {
   const sites = new CallSites();

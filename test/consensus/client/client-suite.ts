@@ -1,20 +1,20 @@
 /** The setup of every client test: a router, fake nodes that end with the test, and writes of short texts. */
 import * as assert from 'uvu/assert';
-import { createMetadataStore } from '../../../src/metadata/store/routed-store.js';
-import type { MetadataStore } from '../../../src/metadata/store/metadata-store.js';
-import type { CallOptions, ReadOptions } from '../../../src/consensus/client/options.js';
-import { createProposer } from '../../../src/consensus/client/proposer.js';
-import type { EngineClient } from '../../../src/consensus/client/router-extension.js';
-import { createMetadataRouter, type MetadataRouter } from '../../../src/metadata/store/metadata-router.js';
-import type { ErrorCode } from '../../../src/base/errors/errors.js';
-import { ClusterError } from '../../../src/base/errors/errors.js';
-import { refuseMalformed } from '../../../src/metadata/apply.js';
-import { createRandom } from '../../../src/base/random/random.js';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import type { Clock } from '../../../src/base/time/clock.js';
-import { withDeadline } from '../../support/deadline.js';
-import { FakeNode } from './fake-node.js';
+import { createMetadataStore } from '../../../src/metadata/store/routed-store.ts';
+import type { MetadataStore } from '../../../src/metadata/store/metadata-store.ts';
+import type { CallOptions, ReadOptions } from '../../../src/consensus/client/options.ts';
+import { createProposer } from '../../../src/consensus/client/proposer.ts';
+import type { EngineClient } from '../../../src/consensus/client/router-extension.ts';
+import { createMetadataRouter, type MetadataRouter } from '../../../src/metadata/store/metadata-router.ts';
+import type { ErrorCode } from '../../../src/base/errors/errors.ts';
+import { ClusterError } from '../../../src/base/errors/errors.ts';
+import { refuseMalformed } from '../../../src/metadata/apply.ts';
+import { createRandom } from '../../../src/base/random/random.ts';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import type { Clock } from '../../../src/base/time/clock.ts';
+import { withDeadline } from '../../support/deadline.ts';
+import { FakeNode } from './fake-node.ts';
 
 const settleDeadlineMs = 10_000;
 

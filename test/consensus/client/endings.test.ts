@@ -5,9 +5,9 @@
 import { getEventListeners } from 'node:events';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { eventually } from '../../support/deadline.js';
-import { clientLimits } from '../../../src/consensus/client/limits.js';
-import { rejection, withBench } from './client-suite.js';
+import { eventually } from '../../support/deadline.ts';
+import { clientLimits } from '../../../src/consensus/client/limits.ts';
+import { rejection, withBench } from './client-suite.ts';
 
 const test = suite('calls that end without an answer');
 

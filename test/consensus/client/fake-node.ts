@@ -4,31 +4,31 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import { MessageChannel } from 'node:worker_threads';
-import { must } from '../../../src/base/errors/assert.js';
-import type { HostToEngine, ParkedResult, ParkedRead, ReadResults, ReadBatch } from '../../../src/consensus/engine.js';
-import { packPayloads, payloadAt, type PackedPayloads } from '../../../src/consensus/raft/entries.js';
-import { toResultRuns } from '../../../src/consensus/state-machine/result-runs.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { HostToEngine, ParkedResult, ParkedRead, ReadResults, ReadBatch } from '../../../src/consensus/engine.ts';
+import { packPayloads, payloadAt, type PackedPayloads } from '../../../src/consensus/raft/entries.ts';
+import { toResultRuns } from '../../../src/consensus/state-machine/result-runs.ts';
 import {
   openEnvelope,
   type Result,
   type OpenedEnvelope,
   type WriteIdentity,
-} from '../../../src/consensus/state-machine/envelope.js';
-import type { ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';
-import { flattenAnswers, unflattenProposal, type FlatProposal } from '../../../src/consensus/ports/flat-messages.js';
-import type { ErrorValue } from '../../../src/base/errors/errors.js';
+} from '../../../src/consensus/state-machine/envelope.ts';
+import type { ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import { NotYet } from '../../../src/consensus/state-machine/state-machine.ts';
+import { flattenAnswers, unflattenProposal, type FlatProposal } from '../../../src/consensus/ports/flat-messages.ts';
+import type { ErrorValue } from '../../../src/base/errors/errors.ts';
 import type {
   HostToStore,
   NodeToHost,
   StoreToHost,
   SubscriptionMessage,
-} from '../../../src/consensus/ports/messages.js';
-import type { ResultPiece } from '../../../src/metadata/queries/result-pieces.js';
-import type { SubscriberToStore } from '../../../src/metadata/watching/messages.js';
-import type { Router } from '../../../src/consensus/client/router.js';
-import { Replica } from '../../metadata/watching/replica.js';
-import { eventually } from '../../support/deadline.js';
+} from '../../../src/consensus/ports/messages.ts';
+import type { ResultPiece } from '../../../src/metadata/queries/result-pieces.ts';
+import type { SubscriberToStore } from '../../../src/metadata/watching/messages.ts';
+import type { Router } from '../../../src/consensus/client/router.ts';
+import { Replica } from '../../metadata/watching/replica.ts';
+import { eventually } from '../../support/deadline.ts';
 
 export class FakeNode {
   readonly id: number;

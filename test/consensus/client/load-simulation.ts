@@ -1,22 +1,22 @@
 /** Real clients in front of one replica with slow handlers, on a simulated clock. */
-import { must } from '../../../src/base/errors/assert.js';
-import type { ClusterError } from '../../../src/base/errors/errors.js';
-import type { Clock } from '../../../src/base/time/clock.js';
-import type { Target } from '../../../src/consensus/client/attached-node.js';
-import { Caller } from '../../../src/consensus/client/call-sites.js';
-import { AbortWatch } from '../../../src/consensus/client/call.js';
-import { LoadGate } from '../../../src/consensus/client/load-gate.js';
-import { neverSent } from '../../../src/consensus/client/outcomes.js';
-import { OverloadReport } from '../../../src/consensus/client/overload-report.js';
-import { UnknownOutcomes } from '../../../src/consensus/client/unknown-outcomes.js';
-import { Proposals } from '../../../src/consensus/client/proposals.js';
-import { Reads, type ReadLink, type ReadsHost } from '../../../src/consensus/client/reads.js';
-import type { Writer } from '../../../src/consensus/client/write.js';
-import { payloadAt } from '../../../src/consensus/raft/entries.js';
-import { AbandonedReads } from '../../../src/consensus/state-machine/abandoned-reads.js';
-import { openEnvelope } from '../../../src/consensus/state-machine/envelope.js';
-import { HandlerTimes, type CallKind } from '../../../src/consensus/state-machine/handler-times.js';
-import { toResultRuns } from '../../../src/consensus/state-machine/result-runs.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { ClusterError } from '../../../src/base/errors/errors.ts';
+import type { Clock } from '../../../src/base/time/clock.ts';
+import type { Target } from '../../../src/consensus/client/attached-node.ts';
+import { Caller } from '../../../src/consensus/client/call-sites.ts';
+import { AbortWatch } from '../../../src/consensus/client/call.ts';
+import { LoadGate } from '../../../src/consensus/client/load-gate.ts';
+import { neverSent } from '../../../src/consensus/client/outcomes.ts';
+import { OverloadReport } from '../../../src/consensus/client/overload-report.ts';
+import { UnknownOutcomes } from '../../../src/consensus/client/unknown-outcomes.ts';
+import { Proposals } from '../../../src/consensus/client/proposals.ts';
+import { Reads, type ReadLink, type ReadsHost } from '../../../src/consensus/client/reads.ts';
+import type { Writer } from '../../../src/consensus/client/write.ts';
+import { payloadAt } from '../../../src/consensus/raft/entries.ts';
+import { AbandonedReads } from '../../../src/consensus/state-machine/abandoned-reads.ts';
+import { openEnvelope } from '../../../src/consensus/state-machine/envelope.ts';
+import { HandlerTimes, type CallKind } from '../../../src/consensus/state-machine/handler-times.ts';
+import { toResultRuns } from '../../../src/consensus/state-machine/result-runs.ts';
 
 class SimulatedClock implements Clock {
   /** The next one is last. */

@@ -1,5 +1,5 @@
 /** A clock that moves only when the test advances it. */
-import type { Clock } from '../../../src/base/time/clock.js';
+import type { Clock } from '../../../src/base/time/clock.ts';
 
 export class ManualClock implements Clock {
   readonly timers = new Set<{ readonly atMs: number; readonly work: () => void }>();

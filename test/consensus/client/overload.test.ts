@@ -1,14 +1,14 @@
 /** An overload ends by itself, has a name, and changes nothing before it begins. All on a simulated clock. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createRandom, drawChance, drawInteger } from '../../../src/base/random/random.js';
+import { createRandom, drawChance, drawInteger } from '../../../src/base/random/random.ts';
 import {
   SimulatedClient,
   SimulatedReplica,
   type CallPlan,
   type ClientOptions,
   type SimulatedCall,
-} from './load-simulation.js';
+} from './load-simulation.ts';
 
 const test = suite('overload');
 const KINDS = ['command', 'query'] as const;

@@ -1,12 +1,12 @@
 /** While a node does not respond, further batches follow at an interval, within the node's credit. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { clientLimits } from '../../../src/consensus/client/limits.js';
-import { write } from '../../simulation/detectors/client.js';
-import { eventually } from '../../support/deadline.js';
-import { withBench, type Bench } from './client-suite.js';
-import type { FakeNode } from './fake-node.js';
-import { ManualClock } from './manual-clock.js';
+import { clientLimits } from '../../../src/consensus/client/limits.ts';
+import { write } from '../../simulation/detectors/client.ts';
+import { eventually } from '../../support/deadline.ts';
+import { withBench, type Bench } from './client-suite.ts';
+import type { FakeNode } from './fake-node.ts';
+import { ManualClock } from './manual-clock.ts';
 
 const test = suite('pacing');
 const { batchIntervalMs, maxInFlightBatches, maxInFlightReads } = clientLimits;

@@ -1,13 +1,13 @@
 /** Reads that have no answer yet. They wait at the node that was asked, and are sent again if the wait ends there. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import type { ParkedRead } from '../../../src/consensus/engine.js';
-import { answerInPieces, type ResultPiece } from '../../../src/metadata/queries/result-pieces.js';
-import { createTester, type MetadataTester } from '../../metadata/metadata-tester.js';
-import { eventually } from '../../support/deadline.js';
-import { rejection, withBench } from './client-suite.js';
-import type { FakeNode } from './fake-node.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { ParkedRead } from '../../../src/consensus/engine.ts';
+import { answerInPieces, type ResultPiece } from '../../../src/metadata/queries/result-pieces.ts';
+import { createTester, type MetadataTester } from '../../metadata/metadata-tester.ts';
+import { eventually } from '../../support/deadline.ts';
+import { rejection, withBench } from './client-suite.ts';
+import type { FakeNode } from './fake-node.ts';
 
 const test = suite('parked reads');
 

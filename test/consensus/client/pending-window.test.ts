@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { PendingWindow } from '../../../src/consensus/client/pending-window.js';
+import { PendingWindow } from '../../../src/consensus/client/pending-window.ts';
 
 const test = suite('pending window');
 

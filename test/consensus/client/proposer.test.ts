@@ -1,10 +1,10 @@
 /** Entries and requests of a user's own state machine: the client sends bytes, and returns answers unchanged. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { clientLimits } from '../../../src/consensus/client/limits.js';
-import { createProposer } from '../../../src/consensus/client/proposer.js';
-import { eventually } from '../../support/deadline.js';
-import { rejection, withBench } from './client-suite.js';
+import { clientLimits } from '../../../src/consensus/client/limits.ts';
+import { createProposer } from '../../../src/consensus/client/proposer.ts';
+import { eventually } from '../../support/deadline.ts';
+import { rejection, withBench } from './client-suite.ts';
 
 const test = suite('proposer');
 

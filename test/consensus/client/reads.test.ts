@@ -3,11 +3,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { clientLimits } from '../../../src/consensus/client/limits.js';
-import { eventually } from '../../support/deadline.js';
-import { rejection, withBench } from './client-suite.js';
-import { ManualClock } from './manual-clock.js';
-import type { FakeNode } from './fake-node.js';
+import { clientLimits } from '../../../src/consensus/client/limits.ts';
+import { eventually } from '../../support/deadline.ts';
+import { rejection, withBench } from './client-suite.ts';
+import { ManualClock } from './manual-clock.ts';
+import type { FakeNode } from './fake-node.ts';
 
 const test = suite('reads find a node that can answer');
 

@@ -4,15 +4,15 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { StoreSession } from '../../../src/consensus/client/store-session.js';
-import { clientLimits } from '../../../src/consensus/client/limits.js';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { packPayloads } from '../../../src/consensus/raft/entries.js';
-import { sealOpening } from '../../../src/consensus/state-machine/envelope.js';
-import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import { eventually } from '../../support/deadline.js';
-import { rejection, withBench } from './client-suite.js';
-import { ManualClock } from './manual-clock.js';
+import { StoreSession } from '../../../src/consensus/client/store-session.ts';
+import { clientLimits } from '../../../src/consensus/client/limits.ts';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { packPayloads } from '../../../src/consensus/raft/entries.ts';
+import { sealOpening } from '../../../src/consensus/state-machine/envelope.ts';
+import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import { eventually } from '../../support/deadline.ts';
+import { rejection, withBench } from './client-suite.ts';
+import { ManualClock } from './manual-clock.ts';
 
 const test = suite('sessions');
 

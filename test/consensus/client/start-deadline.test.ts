@@ -1,10 +1,10 @@
 /** How long a start may take: progress extends the default deadline, but not a limit that the caller sets. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { endsBy, stepTimeoutMs, StartDeadline } from '../../../src/consensus/client/waiting.js';
-import { codeOf } from '../../support/clusters.js';
-import { eventually, withDeadline } from '../../support/deadline.js';
-import { pause } from '../../support/runtime/pause.js';
+import { endsBy, stepTimeoutMs, StartDeadline } from '../../../src/consensus/client/waiting.ts';
+import { codeOf } from '../../support/clusters.ts';
+import { eventually, withDeadline } from '../../support/deadline.ts';
+import { pause } from '../../support/runtime/pause.ts';
 
 const test = suite('deadline of a start');
 const STEP_MS = 100;

@@ -1,13 +1,13 @@
 /** How writes travel to the leader: their order, batches, resending, and outcomes. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { encodeOperation } from '../../../src/metadata/store/encode-operation.js';
-import { clientLimits } from '../../../src/consensus/client/limits.js';
-import { readCallArguments } from '../../../src/consensus/client/options.js';
-import { SharedLogClient } from '../../../src/etcd/shared-log-client.js';
-import { eventually } from '../../support/deadline.js';
-import { rejection, withBench } from './client-suite.js';
-import { ManualClock } from './manual-clock.js';
+import { encodeOperation } from '../../../src/metadata/store/encode-operation.ts';
+import { clientLimits } from '../../../src/consensus/client/limits.ts';
+import { readCallArguments } from '../../../src/consensus/client/options.ts';
+import { SharedLogClient } from '../../../src/etcd/shared-log-client.ts';
+import { eventually } from '../../support/deadline.ts';
+import { rejection, withBench } from './client-suite.ts';
+import { ManualClock } from './manual-clock.ts';
 
 const test = suite('writes follow the leader');
 

@@ -4,10 +4,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { eventually } from '../../support/deadline.js';
-import { type Ground, TRAILING_ENTRIES } from './ground.js';
-import { Neighbours } from './neighbours.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { eventually } from '../../support/deadline.ts';
+import { type Ground, TRAILING_ENTRIES } from './ground.ts';
+import { Neighbours } from './neighbours.ts';
 
 /** Larger than any chunk. */
 const SNAPSHOT_BYTES = 1_500_000;

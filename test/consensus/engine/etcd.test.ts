@@ -1,13 +1,13 @@
 /** The contract of an engine, for the log in etcd: its actors over a real etcd of one member. */
 import { randomUUID } from 'node:crypto';
 import { MessageChannel } from 'node:worker_threads';
-import { must } from '../../../src/base/errors/assert.js';
-import type { EtcdLogControl } from '../../../src/etcd/etcd-messages.js';
-import { createActorSystem, type Actor } from '../../../src/runtime/actor-system.js';
-import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../../support/etcd/etcd-cluster.js';
-import { engineContract } from './contract.js';
-import { type Ground, type RunningEngine, TRAILING_ENTRIES } from './ground.js';
-import type { EtcdActors } from '../../../src/etcd/etcd-actors.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { EtcdLogControl } from '../../../src/etcd/etcd-messages.ts';
+import { createActorSystem, type Actor } from '../../../src/runtime/actor-system.ts';
+import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../../support/etcd/etcd-cluster.ts';
+import { engineContract } from './contract.ts';
+import { type Ground, type RunningEngine, TRAILING_ENTRIES } from './ground.ts';
+import type { EtcdActors } from '../../../src/etcd/etcd-actors.ts';
 
 const TIMEOUT_MS = 5_000;
 const CONTROLLER_TIMEOUT_MS = 500;

@@ -1,6 +1,6 @@
 /** What a test of the contract needs from an engine: ways to start it, join it and isolate it. Types only. */
 import type { MessagePort } from 'node:worker_threads';
-import type { ActorLifecycle } from '../../../src/runtime/actor-system.js';
+import type { ActorLifecycle } from '../../../src/runtime/actor-system.ts';
 
 export interface RunningEngine {
   readonly actor: ActorLifecycle;

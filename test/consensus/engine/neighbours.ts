@@ -3,13 +3,13 @@
  * keeps them, and takes a snapshot on request. Every message is checked on arrival against the rules that always hold.
  */
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import type { EngineToHost, EngineToStore, HostToEngine, StoreToEngine } from '../../../src/consensus/engine.js';
-import { EntryKind, packPayloads, payloadAt, payloadBytes } from '../../../src/consensus/raft/entries.js';
-import type { Leadership, SnapshotRead, SnapshotWrite } from '../../../src/consensus/raft/messages.js';
-import { unflattenCommit, type FlatCommit } from '../../../src/consensus/ports/flat-messages.js';
-import { eventually } from '../../support/deadline.js';
-import type { RunningEngine } from './ground.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { EngineToHost, EngineToStore, HostToEngine, StoreToEngine } from '../../../src/consensus/engine.ts';
+import { EntryKind, packPayloads, payloadAt, payloadBytes } from '../../../src/consensus/raft/entries.ts';
+import type { Leadership, SnapshotRead, SnapshotWrite } from '../../../src/consensus/raft/messages.ts';
+import { unflattenCommit, type FlatCommit } from '../../../src/consensus/ports/flat-messages.ts';
+import { eventually } from '../../support/deadline.ts';
+import type { RunningEngine } from './ground.ts';
 
 export interface SeenEntry {
   readonly index: number;

@@ -1,18 +1,18 @@
 /** The contract of an engine, for the embedded one: raft-nodes in threads, as a cluster's host starts them. */
 import { randomUUID } from 'node:crypto';
 import { MessageChannel } from 'node:worker_threads';
-import { must } from '../../../src/base/errors/assert.js';
-import { defaultRaftLimits } from '../../../src/consensus/raft/limits.js';
-import type { Configuration } from '../../../src/consensus/raft/messages.js';
-import type { RaftStatus } from '../../../src/consensus/raft/status.js';
-import { createFilesInMemory } from '../../../src/consensus/storage/node-memory.js';
-import { PROTOCOL_VERSION, type Hello } from '../../../src/consensus/transport/messages.js';
-import type { RaftNodeControl } from '../../../src/consensus/ports/messages.js';
-import { createActorSystem, nextInstance, type Actor } from '../../../src/runtime/actor-system.js';
-import { eventually } from '../../support/deadline.js';
-import { engineContract } from './contract.js';
-import { TRAILING_ENTRIES, type Ground, type RunningEngine } from './ground.js';
-import type { ClusterActors } from '../../../src/cluster/hosts/cluster-actors.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { defaultRaftLimits } from '../../../src/consensus/raft/limits.ts';
+import type { Configuration } from '../../../src/consensus/raft/messages.ts';
+import type { RaftStatus } from '../../../src/consensus/raft/status.ts';
+import { createFilesInMemory } from '../../../src/consensus/storage/node-memory.ts';
+import { PROTOCOL_VERSION, type Hello } from '../../../src/consensus/transport/messages.ts';
+import type { RaftNodeControl } from '../../../src/consensus/ports/messages.ts';
+import { createActorSystem, nextInstance, type Actor } from '../../../src/runtime/actor-system.ts';
+import { eventually } from '../../support/deadline.ts';
+import { engineContract } from './contract.ts';
+import { TRAILING_ENTRIES, type Ground, type RunningEngine } from './ground.ts';
+import type { ClusterActors } from '../../../src/cluster/hosts/cluster-actors.ts';
 
 const TIMEOUT_MS = 5_000;
 const ELECTION_TIMEOUT_MS = 150;

@@ -1,8 +1,8 @@
 /** A Raft node refuses a driver that calls it in the wrong order. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { PendingReads } from '../../../src/consensus/node/pending-reads.js';
-import { DrivenNode, member } from './driven-node.js';
+import { PendingReads } from '../../../src/consensus/node/pending-reads.ts';
+import { DrivenNode, member } from './driven-node.ts';
 
 const test = suite("the contract of a node's driver");
 

@@ -2,12 +2,12 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { NodeStoreOptions } from '../../../src/consensus/node/node-store.js';
-import { createHashMemory, SharedHashes } from '../../../src/consensus/node/shared-hashes.js';
-import { ResultFile } from '../../../src/consensus/storage/result-file.js';
-import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
-import { sessionOf } from '../state-machine/replicated-tester.js';
-import { DrivenStore, READ_TEXT } from './driven-store.js';
+import type { NodeStoreOptions } from '../../../src/consensus/node/node-store.ts';
+import { createHashMemory, SharedHashes } from '../../../src/consensus/node/shared-hashes.ts';
+import { ResultFile } from '../../../src/consensus/storage/result-file.ts';
+import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.ts';
+import { sessionOf } from '../state-machine/replicated-tester.ts';
+import { DrivenStore, READ_TEXT } from './driven-store.ts';
 
 const test = suite('stores that share their hashes');
 const FOLLOWED = { answer: false };

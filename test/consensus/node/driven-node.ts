@@ -1,10 +1,10 @@
 /** Node 1 of three voters, driven by hand. The test plays its peers, its store and its timers. */
-import { defaultRaftLimits } from '../../../src/consensus/raft/limits.js';
-import type { Input, Member, RaftMessage } from '../../../src/consensus/raft/messages.js';
-import type { NodeEffect, NodeTimer } from '../../../src/consensus/node/effects.js';
-import { DEFAULT_POLICIES } from '../../../src/consensus/node/policies.js';
-import { RaftNode, type RaftNodeOptions } from '../../../src/consensus/node/raft-node.js';
-import { createRandom } from '../../../src/base/random/random.js';
+import { defaultRaftLimits } from '../../../src/consensus/raft/limits.ts';
+import type { Input, Member, RaftMessage } from '../../../src/consensus/raft/messages.ts';
+import type { NodeEffect, NodeTimer } from '../../../src/consensus/node/effects.ts';
+import { DEFAULT_POLICIES } from '../../../src/consensus/node/policies.ts';
+import { RaftNode, type RaftNodeOptions } from '../../../src/consensus/node/raft-node.ts';
+import { createRandom } from '../../../src/base/random/random.ts';
 
 type Unaddressed<Message> = Message extends RaftMessage ? Omit<Message, 'from' | 'to'> : never;
 

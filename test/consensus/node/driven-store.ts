@@ -1,15 +1,15 @@
 /** A store with a real definition and real sessions. The test plays its engine, its clients and its timers. */
-import { packPayloads } from '../../../src/consensus/raft/entries.js';
-import { sealEnvelope } from '../../../src/consensus/state-machine/envelope.js';
-import { createReplicatedState, type ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
-import { createVolatileSnapshots } from '../../../src/consensus/storage/volatile-snapshots.js';
-import { NodeStore, PULL_WINDOW_BYTES, type NodeStoreOptions } from '../../../src/consensus/node/node-store.js';
-import type { StoreToHost } from '../../../src/consensus/ports/messages.js';
-import { decodeValue, encodeCall } from '../../../src/definitions/format.js';
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
-import { BOOTSTRAP, opening, sessionOf } from '../state-machine/replicated-tester.js';
-import { TimedShell } from './timed-shell.js';
+import { packPayloads } from '../../../src/consensus/raft/entries.ts';
+import { sealEnvelope } from '../../../src/consensus/state-machine/envelope.ts';
+import { createReplicatedState, type ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.ts';
+import { createVolatileSnapshots } from '../../../src/consensus/storage/volatile-snapshots.ts';
+import { NodeStore, PULL_WINDOW_BYTES, type NodeStoreOptions } from '../../../src/consensus/node/node-store.ts';
+import type { StoreToHost } from '../../../src/consensus/ports/messages.ts';
+import { decodeValue, encodeCall } from '../../../src/definitions/format.ts';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
+import { BOOTSTRAP, opening, sessionOf } from '../state-machine/replicated-tester.ts';
+import { TimedShell } from './timed-shell.ts';
 
 /** Appends letters to a text. With a `suffix`, it stands for changed code. */
 export const defineText = (suffix = '') =>

@@ -1,8 +1,8 @@
 /** At level `debug`, a node says why it campaigns, and why it grants or refuses each vote. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { NodeEffect } from '../../../src/consensus/node/effects.js';
-import { DrivenNode, member } from './driven-node.js';
+import type { NodeEffect } from '../../../src/consensus/node/effects.ts';
+import { DrivenNode, member } from './driven-node.ts';
 
 const test = suite('election log');
 

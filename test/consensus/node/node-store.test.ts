@@ -1,8 +1,8 @@
 /** When a store sends the results of a committed batch, and when it may take a snapshot. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packPayloads } from '../../../src/consensus/raft/entries.js';
-import { NodeStore, PULL_WINDOW_BYTES, type NodeStoreOptions } from '../../../src/consensus/node/node-store.js';
+import { packPayloads } from '../../../src/consensus/raft/entries.ts';
+import { NodeStore, PULL_WINDOW_BYTES, type NodeStoreOptions } from '../../../src/consensus/node/node-store.ts';
 
 const test = suite('node store');
 

@@ -1,11 +1,11 @@
 /** The index at which a node lets its store respond to a read. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { EntryKind, packPayloads } from '../../../src/consensus/raft/entries.js';
-import { must } from '../../../src/base/errors/assert.js';
-import type { NodeEffect } from '../../../src/consensus/node/effects.js';
-import { PendingReads } from '../../../src/consensus/node/pending-reads.js';
-import { DrivenNode } from './driven-node.js';
+import { EntryKind, packPayloads } from '../../../src/consensus/raft/entries.ts';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { NodeEffect } from '../../../src/consensus/node/effects.ts';
+import { PendingReads } from '../../../src/consensus/node/pending-reads.ts';
+import { DrivenNode } from './driven-node.ts';
 
 const test = suite('reads at a node');
 

@@ -1,9 +1,9 @@
 /** Which committed entries a starting node replays. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packPayloads, type EntryRun } from '../../../src/consensus/raft/entries.js';
-import { createLog } from '../../../src/consensus/raft/log.js';
-import { ReplayEnd } from '../../../src/consensus/node/replay-end.js';
+import { packPayloads, type EntryRun } from '../../../src/consensus/raft/entries.ts';
+import { createLog } from '../../../src/consensus/raft/log.ts';
+import { ReplayEnd } from '../../../src/consensus/node/replay-end.ts';
 
 const test = suite('the end of a replay');
 

@@ -1,15 +1,15 @@
 /** The comparison of results between the processes of a shared log. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ResultHashes } from '../../../src/consensus/engine.js';
-import { packPayloads } from '../../../src/consensus/raft/entries.js';
-import { sealEnvelope } from '../../../src/consensus/state-machine/envelope.js';
-import type { DefinedMachine } from '../../../src/consensus/state-machine/state-machine.js';
-import { decodeHashes, encodeHashes, hashesKey, migrationKey } from '../../../src/etcd/log/layout.js';
-import { hashEntries } from '../../../src/consensus/node/hashed-entries.js';
-import { ResultCheck } from '../../../src/consensus/node/result-check.js';
-import { StoreChecks } from '../../../src/consensus/node/store-checks.js';
-import { TimedShell } from './timed-shell.js';
+import type { ResultHashes } from '../../../src/consensus/engine.ts';
+import { packPayloads } from '../../../src/consensus/raft/entries.ts';
+import { sealEnvelope } from '../../../src/consensus/state-machine/envelope.ts';
+import type { DefinedMachine } from '../../../src/consensus/state-machine/state-machine.ts';
+import { decodeHashes, encodeHashes, hashesKey, migrationKey } from '../../../src/etcd/log/layout.ts';
+import { hashEntries } from '../../../src/consensus/node/hashed-entries.ts';
+import { ResultCheck } from '../../../src/consensus/node/result-check.ts';
+import { StoreChecks } from '../../../src/consensus/node/store-checks.ts';
+import { TimedShell } from './timed-shell.ts';
 
 const test = suite('results in a shared log');
 const session = 's'.repeat(16);

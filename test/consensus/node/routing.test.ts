@@ -1,10 +1,10 @@
 /** What a Raft node passes to its store and to its brokers, and in which order. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { lastIndexOf, packPayloads } from '../../../src/consensus/raft/entries.js';
-import type { ClientId, NodeEffect } from '../../../src/consensus/node/effects.js';
-import { seal, sessionOf } from '../state-machine/replicated-tester.js';
-import { DrivenNode } from './driven-node.js';
+import { lastIndexOf, packPayloads } from '../../../src/consensus/raft/entries.ts';
+import type { ClientId, NodeEffect } from '../../../src/consensus/node/effects.ts';
+import { seal, sessionOf } from '../state-machine/replicated-tester.ts';
+import { DrivenNode } from './driven-node.ts';
 
 const test = suite('routing at a node');
 

@@ -1,15 +1,15 @@
 /** A store with slow handlers sends results in slices, skips abandoned reads, and records the handlers' times. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ListedResults } from '../../../src/consensus/ports/messages.js';
-import { AbandonedReads } from '../../../src/consensus/state-machine/abandoned-reads.js';
-import { HandlerTimes } from '../../../src/consensus/state-machine/handler-times.js';
-import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
-import { BuiltInQuery, encodeCall } from '../../../src/definitions/format.js';
-import { createListMachine, sessionOf } from '../state-machine/replicated-tester.js';
-import { defineText, DrivenStore, READ_TEXT, textOf } from './driven-store.js';
-import { MachineRecord } from '../../../src/consensus/state-machine/machine-record.js';
-import { observeMachine } from '../../../src/consensus/state-machine/observed-machine.js';
+import type { ListedResults } from '../../../src/consensus/ports/messages.ts';
+import { AbandonedReads } from '../../../src/consensus/state-machine/abandoned-reads.ts';
+import { HandlerTimes } from '../../../src/consensus/state-machine/handler-times.ts';
+import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.ts';
+import { BuiltInQuery, encodeCall } from '../../../src/definitions/format.ts';
+import { createListMachine, sessionOf } from '../state-machine/replicated-tester.ts';
+import { defineText, DrivenStore, READ_TEXT, textOf } from './driven-store.ts';
+import { MachineRecord } from '../../../src/consensus/state-machine/machine-record.ts';
+import { observeMachine } from '../../../src/consensus/state-machine/observed-machine.ts';
 
 const test = suite('slices of work');
 

@@ -2,16 +2,16 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packPayloads } from '../../../src/consensus/raft/entries.js';
-import type { Result } from '../../../src/consensus/state-machine/envelope.js';
-import { hashResult } from '../../../src/consensus/state-machine/result-hash.js';
-import { openFileSnapshots } from '../../../src/consensus/storage/file-snapshots.js';
-import { createVolatileSnapshots } from '../../../src/consensus/storage/volatile-snapshots.js';
-import { NodeStore, PULL_WINDOW_BYTES, type NodeStoreOptions } from '../../../src/consensus/node/node-store.js';
-import { identity } from '../storage/support/logs.js';
-import { createMemoryDisk, type MemoryDisk } from '../storage/support/memory-disk.js';
-import { eventually } from '../../support/deadline.js';
-import { TimedShell } from './timed-shell.js';
+import { packPayloads } from '../../../src/consensus/raft/entries.ts';
+import type { Result } from '../../../src/consensus/state-machine/envelope.ts';
+import { hashResult } from '../../../src/consensus/state-machine/result-hash.ts';
+import { openFileSnapshots } from '../../../src/consensus/storage/file-snapshots.ts';
+import { createVolatileSnapshots } from '../../../src/consensus/storage/volatile-snapshots.ts';
+import { NodeStore, PULL_WINDOW_BYTES, type NodeStoreOptions } from '../../../src/consensus/node/node-store.ts';
+import { identity } from '../storage/support/logs.ts';
+import { createMemoryDisk, type MemoryDisk } from '../storage/support/memory-disk.ts';
+import { eventually } from '../../support/deadline.ts';
+import { TimedShell } from './timed-shell.ts';
 
 const test = suite('snapshots of a store');
 const MIB = 1024 * 1024;

@@ -2,12 +2,12 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packPayloads } from '../../../src/consensus/raft/entries.js';
-import { AgreedIndex } from '../../../src/consensus/state-machine/agreed-index.js';
-import { sealUnaddressed } from '../../../src/consensus/state-machine/envelope.js';
-import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
-import { StateCaptures } from '../../../src/consensus/node/state-captures.js';
+import { packPayloads } from '../../../src/consensus/raft/entries.ts';
+import { AgreedIndex } from '../../../src/consensus/state-machine/agreed-index.ts';
+import { sealUnaddressed } from '../../../src/consensus/state-machine/envelope.ts';
+import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.ts';
+import { StateCaptures } from '../../../src/consensus/node/state-captures.ts';
 
 const test = suite('state captures');
 

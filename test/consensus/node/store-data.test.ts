@@ -2,21 +2,21 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { AgreedIndex } from '../../../src/consensus/state-machine/agreed-index.js';
-import { hashResult } from '../../../src/consensus/state-machine/result-hash.js';
-import { diskFailure } from '../../../src/consensus/storage/disk.js';
-import { ResultFile } from '../../../src/consensus/storage/result-file.js';
-import { createVolatileSnapshots } from '../../../src/consensus/storage/volatile-snapshots.js';
-import { hashEntries } from '../../../src/consensus/node/hashed-entries.js';
-import { createHashMemory, SharedHashes } from '../../../src/consensus/node/shared-hashes.js';
-import { ResultCheck } from '../../../src/consensus/node/result-check.js';
-import type { StoreToHost } from '../../../src/consensus/ports/messages.js';
-import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
-import { decodeValue } from '../../../src/definitions/format.js';
-import { sessionOf } from '../state-machine/replicated-tester.js';
-import { query, restoredFrom } from '../../definitions/replicas.js';
-import { defineText, DrivenStore, READ_TEXT, textOf } from './driven-store.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { AgreedIndex } from '../../../src/consensus/state-machine/agreed-index.ts';
+import { hashResult } from '../../../src/consensus/state-machine/result-hash.ts';
+import { diskFailure } from '../../../src/consensus/storage/disk.ts';
+import { ResultFile } from '../../../src/consensus/storage/result-file.ts';
+import { createVolatileSnapshots } from '../../../src/consensus/storage/volatile-snapshots.ts';
+import { hashEntries } from '../../../src/consensus/node/hashed-entries.ts';
+import { createHashMemory, SharedHashes } from '../../../src/consensus/node/shared-hashes.ts';
+import { ResultCheck } from '../../../src/consensus/node/result-check.ts';
+import type { StoreToHost } from '../../../src/consensus/ports/messages.ts';
+import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.ts';
+import { decodeValue } from '../../../src/definitions/format.ts';
+import { sessionOf } from '../state-machine/replicated-tester.ts';
+import { query, restoredFrom } from '../../definitions/replicas.ts';
+import { defineText, DrivenStore, READ_TEXT, textOf } from './driven-store.ts';
 
 const test = suite('the data of a store');
 

@@ -1,5 +1,5 @@
 /** A store's shell in virtual time. */
-import type { StoreShell, StoreTimer } from '../../../src/consensus/node/store-shell.js';
+import type { StoreShell, StoreTimer } from '../../../src/consensus/node/store-shell.ts';
 
 export class TimedShell implements StoreShell {
   nowMs = 0;

@@ -1,9 +1,9 @@
 /** Which of a node's messages get a `trace` line. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { WriteTracer } from '../../../src/consensus/node/write-tracer.js';
-import { packPayloads } from '../../../src/consensus/raft/entries.js';
-import { entriesOf } from './driven-store.js';
+import { WriteTracer } from '../../../src/consensus/node/write-tracer.ts';
+import { packPayloads } from '../../../src/consensus/raft/entries.ts';
+import { entriesOf } from './driven-store.ts';
 
 test('each sent write gets a line, and a message without entries gets none', () => {
   const lines: unknown[] = [];

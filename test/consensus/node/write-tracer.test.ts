@@ -1,8 +1,8 @@
 /** At level `trace`, one write can be followed through the threads of a real cluster. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { leaderAndFollowers, withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
+import { leaderAndFollowers, withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
 
 const test = suite('write tracer');
 

@@ -10,7 +10,7 @@ import {
   unflattenAnswers,
   unflattenCommit,
   unflattenProposal,
-} from '../../../src/consensus/ports/flat-messages.js';
+} from '../../../src/consensus/ports/flat-messages.ts';
 
 const test = suite('flat messages');
 

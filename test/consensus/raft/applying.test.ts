@@ -1,12 +1,12 @@
 /** The delivery of committed entries to the state machine: each once, in order, within its credit. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { lastIndexOf, payloadBytes } from '../../../src/consensus/raft/entries.js';
-import { createRaft } from '../../../src/consensus/raft/state.js';
-import { defaultRaftLimits } from '../../../src/consensus/raft/limits.js';
-import { raftStatus } from '../../../src/consensus/raft/status.js';
-import { performTurn, type TurnEffect } from '../../../src/consensus/raft/turn.js';
-import { answerToAppend, append, runOf } from './support/messages.js';
+import { lastIndexOf, payloadBytes } from '../../../src/consensus/raft/entries.ts';
+import { createRaft } from '../../../src/consensus/raft/state.ts';
+import { defaultRaftLimits } from '../../../src/consensus/raft/limits.ts';
+import { raftStatus } from '../../../src/consensus/raft/status.ts';
+import { performTurn, type TurnEffect } from '../../../src/consensus/raft/turn.ts';
+import { answerToAppend, append, runOf } from './support/messages.ts';
 import {
   appliedTexts,
   configurationOf,
@@ -21,7 +21,7 @@ import {
   storedState,
   textPayloads,
   turn,
-} from './support/network.js';
+} from './support/network.ts';
 
 const test = suite('applying');
 

@@ -1,11 +1,11 @@
 /** Every limit of the core, exactly at the limit and one beyond. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { defaultRaftLimits, type RaftLimits } from '../../../src/consensus/raft/limits.js';
-import type { Input, RaftMessage } from '../../../src/consensus/raft/messages.js';
-import { canonicalState } from './support/state-copy.js';
-import { change, configurationAt } from './support/membership.js';
-import { chunk } from './support/snapshots.js';
+import { defaultRaftLimits, type RaftLimits } from '../../../src/consensus/raft/limits.ts';
+import type { Input, RaftMessage } from '../../../src/consensus/raft/messages.ts';
+import { canonicalState } from './support/state-copy.ts';
+import { change, configurationAt } from './support/membership.ts';
+import { chunk } from './support/snapshots.ts';
 import {
   createNetwork,
   elect,
@@ -19,7 +19,7 @@ import {
   stateOf,
   turn,
   type Network,
-} from './support/network.js';
+} from './support/network.ts';
 
 const test = suite('bounds');
 

@@ -1,7 +1,7 @@
 /** When followers learn of a commit. The paper's own rules of commitment are in `paper/`. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { performTurn } from '../../../src/consensus/raft/turn.js';
+import { performTurn } from '../../../src/consensus/raft/turn.ts';
 import {
   createNetwork,
   elect,
@@ -13,7 +13,7 @@ import {
   settle,
   stateOf,
   textPayloads,
-} from './support/network.js';
+} from './support/network.ts';
 
 const test = suite('commit');
 

@@ -1,10 +1,10 @@
 /** Members that need entries which the leader has compacted (paper 7), in each state in which it may notice that. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { createRaft } from '../../../src/consensus/raft/state.js';
-import { defaultRaftLimits } from '../../../src/consensus/raft/limits.js';
-import { packConfiguration } from '../../../src/consensus/raft/configuration.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { createRaft } from '../../../src/consensus/raft/state.ts';
+import { defaultRaftLimits } from '../../../src/consensus/raft/limits.ts';
+import { packConfiguration } from '../../../src/consensus/raft/configuration.ts';
 import {
   configurationOf,
   createNetwork,
@@ -18,8 +18,8 @@ import {
   stateOf,
   storedState,
   turn,
-} from './support/network.js';
-import { answerRead, limits, withLaggard } from './support/snapshots.js';
+} from './support/network.ts';
+import { answerRead, limits, withLaggard } from './support/snapshots.ts';
 
 const test = suite('compacted entries');
 

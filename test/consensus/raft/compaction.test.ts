@@ -1,10 +1,10 @@
 /** The log after a snapshot (paper 7): which entries are removed, which are kept, and how a node restarts. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import type { Input } from '../../../src/consensus/raft/messages.js';
-import { lastLogIndex } from '../../../src/consensus/raft/log.js';
-import { raftStatus } from '../../../src/consensus/raft/status.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { Input } from '../../../src/consensus/raft/messages.ts';
+import { lastLogIndex } from '../../../src/consensus/raft/log.ts';
+import { raftStatus } from '../../../src/consensus/raft/status.ts';
 import {
   appliedTexts,
   createNetwork,
@@ -18,7 +18,7 @@ import {
   stateOf,
   textPayloads,
   turn,
-} from './support/network.js';
+} from './support/network.ts';
 
 const test = suite('compaction');
 

@@ -4,8 +4,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import * as fc from 'fast-check';
-import { payloadAt, type EntryRun } from '../../../src/consensus/raft/entries.js';
-import { lastLogIndex, sliceLog } from '../../../src/consensus/raft/log.js';
+import { payloadAt, type EntryRun } from '../../../src/consensus/raft/entries.ts';
+import { lastLogIndex, sliceLog } from '../../../src/consensus/raft/log.ts';
 import {
   addNode,
   configurationOf,
@@ -19,7 +19,7 @@ import {
   settle,
   textPayloads,
   type Network,
-} from './support/network.js';
+} from './support/network.ts';
 
 const test = suite('conflict back-off');
 

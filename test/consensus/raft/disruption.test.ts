@@ -24,7 +24,7 @@ import {
   textPayloads,
   turn,
   type Network,
-} from './support/network.js';
+} from './support/network.ts';
 
 const test = suite('disruption');
 

@@ -1,8 +1,8 @@
 /** Elections beyond the paper's own sentences (`paper/elections.test.ts`), with lost, late and repeated messages. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RaftMessage, VoteRequest } from '../../../src/consensus/raft/messages.js';
-import { answerTo, heartbeat, voteRequest } from './support/messages.js';
+import type { RaftMessage, VoteRequest } from '../../../src/consensus/raft/messages.ts';
+import { answerTo, heartbeat, voteRequest } from './support/messages.ts';
 import {
   addNode,
   configurationOf,
@@ -20,7 +20,7 @@ import {
   storedState,
   turn,
   type Network,
-} from './support/network.js';
+} from './support/network.ts';
 
 const test = suite('elections');
 

@@ -11,7 +11,7 @@ import {
   sliceRun,
   truncateRuns,
   type EntryRun,
-} from '../../../src/consensus/raft/entries.js';
+} from '../../../src/consensus/raft/entries.ts';
 
 const test = suite('entries');
 

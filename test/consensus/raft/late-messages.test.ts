@@ -4,12 +4,12 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../../src/base/errors/errors.js';
-import type { AppendEntries, Input, RaftMessage, TimerName } from '../../../src/consensus/raft/messages.js';
-import { createLog, lastLogIndex, truncateLog } from '../../../src/consensus/raft/log.js';
-import { canonicalState, copyState } from './support/state-copy.js';
-import { step } from '../../../src/consensus/raft/step.js';
-import type { TurnEffect } from '../../../src/consensus/raft/turn.js';
+import { ClusterError } from '../../../src/base/errors/errors.ts';
+import type { AppendEntries, Input, RaftMessage, TimerName } from '../../../src/consensus/raft/messages.ts';
+import { createLog, lastLogIndex, truncateLog } from '../../../src/consensus/raft/log.ts';
+import { canonicalState, copyState } from './support/state-copy.ts';
+import { step } from '../../../src/consensus/raft/step.ts';
+import type { TurnEffect } from '../../../src/consensus/raft/turn.ts';
 import {
   createNetwork,
   elect,
@@ -23,7 +23,7 @@ import {
   textPayloads,
   turn,
   type Network,
-} from './support/network.js';
+} from './support/network.ts';
 
 const test = suite('late messages');
 

@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { raftStatus } from '../../../src/consensus/raft/status.js';
+import { raftStatus } from '../../../src/consensus/raft/status.ts';
 import {
   addNode,
   configurationOf,
@@ -21,7 +21,7 @@ import {
   storedState,
   turn,
   type Network,
-} from './support/network.js';
+} from './support/network.ts';
 
 const test = suite('leader death');
 

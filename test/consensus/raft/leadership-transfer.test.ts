@@ -20,7 +20,7 @@ import {
   textPayloads,
   turn,
   type Network,
-} from './support/network.js';
+} from './support/network.ts';
 
 const test = suite('leadership transfer');
 

@@ -2,8 +2,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import * as fc from 'fast-check';
-import { lastIndexOf, packPayloads, payloadAt, type EntryRun } from '../../../src/consensus/raft/entries.js';
-import { copyEntries } from '../../../src/consensus/raft/copy-entries.js';
+import { lastIndexOf, packPayloads, payloadAt, type EntryRun } from '../../../src/consensus/raft/entries.ts';
+import { copyEntries } from '../../../src/consensus/raft/copy-entries.ts';
 import {
   appendRun,
   compactLog,
@@ -16,8 +16,8 @@ import {
   termAt,
   truncateLog,
   type RaftLog,
-} from '../../../src/consensus/raft/log.js';
-import { payloadText, textPayloads } from './support/network.js';
+} from '../../../src/consensus/raft/log.ts';
+import { payloadText, textPayloads } from './support/network.ts';
 
 const test = suite('log');
 

@@ -5,9 +5,9 @@ import {
   configurationAt as inForceAt,
   configurationsIn,
   packConfiguration,
-} from '../../../src/consensus/raft/configuration.js';
-import { EntryKind, packPayloads, payloadAt } from '../../../src/consensus/raft/entries.js';
-import { addBlank, change, configurationAt, led } from './support/membership.js';
+} from '../../../src/consensus/raft/configuration.ts';
+import { EntryKind, packPayloads, payloadAt } from '../../../src/consensus/raft/entries.ts';
+import { addBlank, change, configurationAt, led } from './support/membership.ts';
 import {
   appliedTexts,
   configurationOf,
@@ -23,7 +23,7 @@ import {
   settle,
   stateOf,
   turn,
-} from './support/network.js';
+} from './support/network.ts';
 
 const test = suite('membership');
 

@@ -11,9 +11,9 @@ import {
   startProbe,
   startSnapshot,
   type Progress,
-} from '../../../src/consensus/raft/progress.js';
-import { must } from '../../../src/base/errors/assert.js';
-import { configurationOf, memberOf } from './support/network.js';
+} from '../../../src/consensus/raft/progress.ts';
+import { must } from '../../../src/base/errors/assert.ts';
+import { configurationOf, memberOf } from './support/network.ts';
 
 const test = suite('progress');
 

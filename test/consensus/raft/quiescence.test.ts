@@ -4,10 +4,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Input, RaftMessage, TimerName } from '../../../src/consensus/raft/messages.js';
-import { Quiescence } from '../../../src/consensus/raft/quiescence.js';
-import { createRandom } from '../../../src/base/random/random.js';
-import { checkOneLeader, checkTerms, next, one } from './mit/agreement.js';
+import type { Input, RaftMessage, TimerName } from '../../../src/consensus/raft/messages.ts';
+import { Quiescence } from '../../../src/consensus/raft/quiescence.ts';
+import { createRandom } from '../../../src/base/random/random.ts';
+import { checkOneLeader, checkTerms, next, one } from './mit/agreement.ts';
 import {
   connect,
   crashServer,
@@ -20,8 +20,8 @@ import {
   start,
   stateOf,
   type Cluster,
-} from './mit/cluster.js';
-import { memberOf } from './support/network.js';
+} from './mit/cluster.ts';
+import { memberOf } from './support/network.ts';
 
 const test = suite('rest');
 

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import * as fc from 'fast-check';
-import { majorityOf, quorumIndex, voteResult } from '../../../src/consensus/raft/configuration.js';
+import { majorityOf, quorumIndex, voteResult } from '../../../src/consensus/raft/configuration.ts';
 
 const test = suite('quorum');
 

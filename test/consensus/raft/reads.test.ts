@@ -4,7 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RaftMessage } from '../../../src/consensus/raft/messages.js';
+import type { RaftMessage } from '../../../src/consensus/raft/messages.ts';
 import {
   createNetwork,
   deliver,
@@ -20,7 +20,7 @@ import {
   stateOf,
   turn,
   type Network,
-} from './support/network.js';
+} from './support/network.ts';
 
 const test = suite('reads');
 

@@ -1,9 +1,9 @@
 /** Removal of members (thesis 4.2.2, 4.2.3), and replacement of a node that lost its log. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Input, RaftMessage } from '../../../src/consensus/raft/messages.js';
-import { raftStatus } from '../../../src/consensus/raft/status.js';
-import { addBlank, change, configurationAt, led } from './support/membership.js';
+import type { Input, RaftMessage } from '../../../src/consensus/raft/messages.ts';
+import { raftStatus } from '../../../src/consensus/raft/status.ts';
+import { addBlank, change, configurationAt, led } from './support/membership.ts';
 import {
   appliedTexts,
   createNetwork,
@@ -19,7 +19,7 @@ import {
   stateOf,
   turn,
   type Network,
-} from './support/network.js';
+} from './support/network.ts';
 
 const test = suite('removal');
 

@@ -4,9 +4,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { lastLogIndex } from '../../../src/consensus/raft/log.js';
-import type { AppendEntries, RaftMessage } from '../../../src/consensus/raft/messages.js';
-import { appendsTo } from './support/messages.js';
+import { lastLogIndex } from '../../../src/consensus/raft/log.ts';
+import type { AppendEntries, RaftMessage } from '../../../src/consensus/raft/messages.ts';
+import { appendsTo } from './support/messages.ts';
 import {
   appliedTexts,
   createNetwork,
@@ -24,7 +24,7 @@ import {
   textPayloads,
   turn,
   type Network,
-} from './support/network.js';
+} from './support/network.ts';
 
 const test = suite('replication');
 

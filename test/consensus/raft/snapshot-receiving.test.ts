@@ -1,8 +1,8 @@
 /** A follower's side of a snapshot transfer (paper 7): it restores the snapshot, and its log then begins after it. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { lastLogIndex } from '../../../src/consensus/raft/log.js';
-import { raftStatus } from '../../../src/consensus/raft/status.js';
+import { lastLogIndex } from '../../../src/consensus/raft/log.ts';
+import { raftStatus } from '../../../src/consensus/raft/status.ts';
 import {
   appliedTexts,
   createNetwork,
@@ -16,8 +16,8 @@ import {
   stateOf,
   textPayloads,
   turn,
-} from './support/network.js';
-import { withLaggard, transferAll, heartbeats, restored, chunk, lastAnswer, limits } from './support/snapshots.js';
+} from './support/network.ts';
+import { withLaggard, transferAll, heartbeats, restored, chunk, lastAnswer, limits } from './support/snapshots.ts';
 
 const test = suite('snapshot receiving');
 

@@ -3,8 +3,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { raftStatus } from '../../../src/consensus/raft/status.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { raftStatus } from '../../../src/consensus/raft/status.ts';
 import {
   appliedTexts,
   deliver,
@@ -17,8 +17,8 @@ import {
   stateOf,
   turn,
   type Network,
-} from './support/network.js';
-import { withLaggard, answerRead, transferAll, heartbeats, restored, chunk } from './support/snapshots.js';
+} from './support/network.ts';
+import { withLaggard, answerRead, transferAll, heartbeats, restored, chunk } from './support/snapshots.ts';
 
 const test = suite('snapshot sending');
 

@@ -4,12 +4,12 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Input, RaftMessage } from '../../../src/consensus/raft/messages.js';
-import { canonicalState, copyState, type CanonicalNames } from './support/state-copy.js';
-import type { RaftState, WaitingRead } from '../../../src/consensus/raft/state.js';
-import { step } from '../../../src/consensus/raft/step.js';
-import { takeReady } from '../../../src/consensus/raft/turn.js';
-import { isObject, leaves, valueAt, withOther, type Path } from './support/leaves.js';
+import type { Input, RaftMessage } from '../../../src/consensus/raft/messages.ts';
+import { canonicalState, copyState, type CanonicalNames } from './support/state-copy.ts';
+import type { RaftState, WaitingRead } from '../../../src/consensus/raft/state.ts';
+import { step } from '../../../src/consensus/raft/step.ts';
+import { takeReady } from '../../../src/consensus/raft/turn.ts';
+import { isObject, leaves, valueAt, withOther, type Path } from './support/leaves.ts';
 import {
   configurationOf,
   createNetwork,
@@ -22,7 +22,7 @@ import {
   textPayloads,
   turn,
   type Network,
-} from './support/network.js';
+} from './support/network.ts';
 
 const test = suite('state copy');
 

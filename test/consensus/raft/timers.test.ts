@@ -3,9 +3,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { TimerName } from '../../../src/consensus/raft/messages.js';
-import { timerDelayMs } from '../../../src/consensus/raft/timers.js';
-import { createRandom, type Random } from '../../../src/base/random/random.js';
+import type { TimerName } from '../../../src/consensus/raft/messages.ts';
+import { timerDelayMs } from '../../../src/consensus/raft/timers.ts';
+import { createRandom, type Random } from '../../../src/base/random/random.ts';
 
 const test = suite('timers');
 

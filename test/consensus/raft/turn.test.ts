@@ -1,12 +1,12 @@
 /** The order of effects in a turn (thesis 3.8, 10.2.1), and what each message waits for. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import type { AppendEntries, Input, RaftMessage } from '../../../src/consensus/raft/messages.js';
-import { createRaft, type RaftState } from '../../../src/consensus/raft/state.js';
-import { defaultRaftLimits } from '../../../src/consensus/raft/limits.js';
-import { step } from '../../../src/consensus/raft/step.js';
-import { takeReady, performTurn, type TurnEffect } from '../../../src/consensus/raft/turn.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { AppendEntries, Input, RaftMessage } from '../../../src/consensus/raft/messages.ts';
+import { createRaft, type RaftState } from '../../../src/consensus/raft/state.ts';
+import { defaultRaftLimits } from '../../../src/consensus/raft/limits.ts';
+import { step } from '../../../src/consensus/raft/step.ts';
+import { takeReady, performTurn, type TurnEffect } from '../../../src/consensus/raft/turn.ts';
 import {
   appliedTexts,
   configurationOf,
@@ -22,7 +22,7 @@ import {
   storedState,
   textPayloads,
   turn,
-} from './support/network.js';
+} from './support/network.ts';
 
 const test = suite('turn');
 

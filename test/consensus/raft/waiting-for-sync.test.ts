@@ -1,12 +1,12 @@
 /** Which messages are sent at once and which after the sync: none may claim what a crash could undo (thesis 3.8). */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { createRaft, type RaftState } from '../../../src/consensus/raft/state.js';
-import { defaultRaftLimits } from '../../../src/consensus/raft/limits.js';
-import type { RaftMessage } from '../../../src/consensus/raft/messages.js';
-import { takeReady } from '../../../src/consensus/raft/turn.js';
-import { configurationOf, memberOf, storedState, textPayloads } from './support/network.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { createRaft, type RaftState } from '../../../src/consensus/raft/state.ts';
+import { defaultRaftLimits } from '../../../src/consensus/raft/limits.ts';
+import type { RaftMessage } from '../../../src/consensus/raft/messages.ts';
+import { takeReady } from '../../../src/consensus/raft/turn.ts';
+import { configurationOf, memberOf, storedState, textPayloads } from './support/network.ts';
 
 const test = suite('waiting for the sync');
 

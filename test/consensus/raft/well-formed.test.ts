@@ -1,8 +1,8 @@
 /** Validation at the core's border: malformed batches, positions and configurations never pass it. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { EntryKind, packPayloads, type EntryRun } from '../../../src/consensus/raft/entries.js';
-import type { AppendEntries } from '../../../src/consensus/raft/messages.js';
+import { EntryKind, packPayloads, type EntryRun } from '../../../src/consensus/raft/entries.ts';
+import type { AppendEntries } from '../../../src/consensus/raft/messages.ts';
 import {
   areWellFormed,
   isConfiguration,
@@ -11,9 +11,9 @@ import {
   isSnapshotDescription,
   isWellPacked,
   readConfiguration,
-} from '../../../src/consensus/raft/well-formed.js';
-import { canonicalState, copyState } from './support/state-copy.js';
-import { configurationOf, createNetwork, elect, memberOf, stateOf, textPayloads, turn } from './support/network.js';
+} from '../../../src/consensus/raft/well-formed.ts';
+import { canonicalState, copyState } from './support/state-copy.ts';
+import { configurationOf, createNetwork, elect, memberOf, stateOf, textPayloads, turn } from './support/network.ts';
 
 const test = suite('well-formed');
 

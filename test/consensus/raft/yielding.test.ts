@@ -1,9 +1,9 @@
 /** After a leader's death, pre-candidates yield to the best rival, so that one election is enough behind slow links. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { lastLogIndex } from '../../../src/consensus/raft/log.js';
-import { createNetwork, elect, fire, memberOf, nodeOf, stateOf, turn, type Network } from './support/network.js';
-import { failOver, type Failover } from './support/timed-failover.js';
+import { lastLogIndex } from '../../../src/consensus/raft/log.ts';
+import { createNetwork, elect, fire, memberOf, nodeOf, stateOf, turn, type Network } from './support/network.ts';
+import { failOver, type Failover } from './support/timed-failover.ts';
 
 const test = suite('yielding');
 

@@ -5,9 +5,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { fromJson, toJson } from '../../../src/consensus/state-machine/plain-data.js';
-import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
-import { measure } from '../../support/runtime/work.js';
+import { fromJson, toJson } from '../../../src/consensus/state-machine/plain-data.ts';
+import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.ts';
+import { measure } from '../../support/runtime/work.ts';
 
 const test = suite('byte results');
 

@@ -1,10 +1,10 @@
 /** When a new leader puts the newest rules in force. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { payloadAt } from '../../../src/consensus/raft/entries.js';
-import { ControllerHolder } from '../../../src/consensus/state-machine/controller-holder.js';
-import { openRules } from '../../../src/consensus/state-machine/envelope.js';
-import type { HostedController } from '../../../src/consensus/state-machine/hosted-controller.js';
+import { payloadAt } from '../../../src/consensus/raft/entries.ts';
+import { ControllerHolder } from '../../../src/consensus/state-machine/controller-holder.ts';
+import { openRules } from '../../../src/consensus/state-machine/envelope.ts';
+import type { HostedController } from '../../../src/consensus/state-machine/hosted-controller.ts';
 
 const test = suite('controller holder');
 

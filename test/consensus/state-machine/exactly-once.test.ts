@@ -7,12 +7,12 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import type { Result } from '../../../src/consensus/state-machine/envelope.js';
-import { generatedRequestId } from '../../../src/consensus/state-machine/request-id.js';
-import { runsOf } from '../../support/in-full.js';
-import { createReplicatedTester, opening, seal, sessionOf, type ReplicatedTester } from './replicated-tester.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import type { Result } from '../../../src/consensus/state-machine/envelope.ts';
+import { generatedRequestId } from '../../../src/consensus/state-machine/request-id.ts';
+import { runsOf } from '../../support/in-full.ts';
+import { createReplicatedTester, opening, seal, sessionOf, type ReplicatedTester } from './replicated-tester.ts';
 
 const test = suite('state machine: exactly once');
 const MAX_SESSIONS = 2;

@@ -6,11 +6,11 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { SessionTable } from '../../../src/consensus/state-machine/session-table.js';
-import { generatedRequestId } from '../../../src/consensus/state-machine/request-id.js';
-import { runsOf } from '../../support/in-full.js';
-import { createReplicatedTester, opening, seal, sessionOf, type ReplicatedTester } from './replicated-tester.js';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { SessionTable } from '../../../src/consensus/state-machine/session-table.ts';
+import { generatedRequestId } from '../../../src/consensus/state-machine/request-id.ts';
+import { runsOf } from '../../support/in-full.ts';
+import { createReplicatedTester, opening, seal, sessionOf, type ReplicatedTester } from './replicated-tester.ts';
 
 const test = suite('state machine: answers kept');
 

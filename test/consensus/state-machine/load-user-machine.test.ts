@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { loadUserMachine } from '../../../src/consensus/state-machine/load-user-machine.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
+import { loadUserMachine } from '../../../src/consensus/state-machine/load-user-machine.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
 
 const test = suite("loading a user's state machine");
 

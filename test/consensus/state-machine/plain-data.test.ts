@@ -7,8 +7,8 @@ import {
   encodeInSlices,
   joinBytes,
   readLines,
-} from '../../../src/consensus/state-machine/canonical-json.js';
-import { copyPlain, fromJson, toJson } from '../../../src/consensus/state-machine/plain-data.js';
+} from '../../../src/consensus/state-machine/canonical-json.ts';
+import { copyPlain, fromJson, toJson } from '../../../src/consensus/state-machine/plain-data.ts';
 
 const test = suite('state machine: plain data');
 

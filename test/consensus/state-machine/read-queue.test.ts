@@ -1,11 +1,11 @@
 /** When a store answers its reads: once their index is applied, and once there is an answer. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { StoreToHost } from '../../../src/consensus/ports/messages.js';
-import { INDEX_REQUEST } from '../../../src/consensus/engine.js';
-import { ReadQueue } from '../../../src/consensus/state-machine/read-queue.js';
-import type { HostedStateMachine } from '../../../src/consensus/state-machine/state-machine.js';
-import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';
+import type { StoreToHost } from '../../../src/consensus/ports/messages.ts';
+import { INDEX_REQUEST } from '../../../src/consensus/engine.ts';
+import { ReadQueue } from '../../../src/consensus/state-machine/read-queue.ts';
+import type { HostedStateMachine } from '../../../src/consensus/state-machine/state-machine.ts';
+import { NotYet } from '../../../src/consensus/state-machine/state-machine.ts';
 
 const test = suite('read queue');
 

@@ -2,16 +2,16 @@
  * A replicated state over a machine that only records the commands it executes, with envelopes as input, for the tests
  * of this folder.
  */
-import { EntryKind, packPayloads } from '../../../src/consensus/raft/entries.js';
-import type { Configuration } from '../../../src/consensus/raft/messages.js';
-import type { Result, Envelope } from '../../../src/consensus/state-machine/envelope.js';
-import { sealEnvelope, sealOpening } from '../../../src/consensus/state-machine/envelope.js';
-import type { ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import { sessionOfUuid } from '../../../src/consensus/state-machine/request-id.js';
-import type { RequestIdLimits } from '../../../src/consensus/state-machine/request-id-table.js';
-import type { StateMachine } from '../../../src/consensus/state-machine/state-machine.js';
-import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
+import { EntryKind, packPayloads } from '../../../src/consensus/raft/entries.ts';
+import type { Configuration } from '../../../src/consensus/raft/messages.ts';
+import type { Result, Envelope } from '../../../src/consensus/state-machine/envelope.ts';
+import { sealEnvelope, sealOpening } from '../../../src/consensus/state-machine/envelope.ts';
+import type { ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import { sessionOfUuid } from '../../../src/consensus/state-machine/request-id.ts';
+import type { RequestIdLimits } from '../../../src/consensus/state-machine/request-id-table.ts';
+import type { StateMachine } from '../../../src/consensus/state-machine/state-machine.ts';
+import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();

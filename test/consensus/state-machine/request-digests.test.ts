@@ -2,11 +2,11 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { sealRules } from '../../../src/consensus/state-machine/envelope.js';
-import { RULES_WITH_TIMES } from '../../../src/base/versions/envelope-rules.js';
-import { RequestDigests } from '../../../src/consensus/state-machine/request-digests.js';
-import { MAX_REQUEST_IDS } from '../../../src/consensus/state-machine/request-id-table.js';
-import { createReplicatedTester, seal, type ReplicatedTester } from './replicated-tester.js';
+import { sealRules } from '../../../src/consensus/state-machine/envelope.ts';
+import { RULES_WITH_TIMES } from '../../../src/base/versions/envelope-rules.ts';
+import { RequestDigests } from '../../../src/consensus/state-machine/request-digests.ts';
+import { MAX_REQUEST_IDS } from '../../../src/consensus/state-machine/request-id-table.ts';
+import { createReplicatedTester, seal, type ReplicatedTester } from './replicated-tester.ts';
 
 const test = suite('state machine: digests of request ids');
 

@@ -1,13 +1,13 @@
 /** Request ids: users' own ones are remembered across sessions, and generated ones name a session and a sequence. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { generatedRequestId, parseGeneratedRequestId } from '../../../src/consensus/state-machine/request-id.js';
+import { generatedRequestId, parseGeneratedRequestId } from '../../../src/consensus/state-machine/request-id.ts';
 import {
   MAX_REQUEST_IDS,
   requestIdLines,
   RequestIdTable,
-} from '../../../src/consensus/state-machine/request-id-table.js';
-import { createReplicatedTester, seal, sessionOf, uuidOf } from './replicated-tester.js';
+} from '../../../src/consensus/state-machine/request-id-table.ts';
+import { createReplicatedTester, seal, sessionOf, uuidOf } from './replicated-tester.ts';
 
 const test = suite('state machine: request ids');
 

@@ -1,15 +1,15 @@
 /** The results that request ids keep: their budget, and the order of their fields. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packPayloads } from '../../../src/consensus/raft/entries.js';
-import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import { generatedRequestId } from '../../../src/consensus/state-machine/request-id.js';
-import { sizeOfDefinedResult, sizeOfPlainResult } from '../../../src/consensus/state-machine/result-size.js';
-import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { simulate } from '../../../src/simulation/testing.js';
-import { BOOTSTRAP, opening, seal, sessionOf } from './replicated-tester.js';
+import { packPayloads } from '../../../src/consensus/raft/entries.ts';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import { generatedRequestId } from '../../../src/consensus/state-machine/request-id.ts';
+import { sizeOfDefinedResult, sizeOfPlainResult } from '../../../src/consensus/state-machine/result-size.ts';
+import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.ts';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { simulate } from '../../../src/simulation/testing.ts';
+import { BOOTSTRAP, opening, seal, sessionOf } from './replicated-tester.ts';
 
 const test = suite('state machine: kept results');
 const MIB = 2 ** 20;

@@ -1,7 +1,7 @@
 /** The hash by which the results of replicas are compared. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { hashResult } from '../../../src/consensus/state-machine/result-hash.js';
+import { hashResult } from '../../../src/consensus/state-machine/result-hash.ts';
 
 const test = suite('the hash of a result');
 

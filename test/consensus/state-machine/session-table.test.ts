@@ -1,11 +1,11 @@
 /** The table of sessions. It finds the session used last without a look-up, which must never be one that is gone. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { KeptResults } from '../../../src/consensus/state-machine/kept-results.js';
-import { createRandom, drawInteger } from '../../../src/base/random/random.js';
-import { SessionTable } from '../../../src/consensus/state-machine/session-table.js';
-import { digestOf } from '../../../src/consensus/state-machine/digest.js';
-import { createReplicatedTester, seal } from './replicated-tester.js';
+import { KeptResults } from '../../../src/consensus/state-machine/kept-results.ts';
+import { createRandom, drawInteger } from '../../../src/base/random/random.ts';
+import { SessionTable } from '../../../src/consensus/state-machine/session-table.ts';
+import { digestOf } from '../../../src/consensus/state-machine/digest.ts';
+import { createReplicatedTester, seal } from './replicated-tester.ts';
 
 const outcome = (index: number): { fingerprint: number; index: number; result: string } => {
   return { fingerprint: index, index, result: `answer ${index}` };

@@ -3,9 +3,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { sealUnaddressed } from '../../../src/consensus/state-machine/envelope.js';
-import { MAX_SESSIONS } from '../../../src/consensus/state-machine/session-table.js';
-import { CONFIGURATION, createReplicatedTester, NO_OP, opening, seal, sessionOf } from './replicated-tester.js';
+import { sealUnaddressed } from '../../../src/consensus/state-machine/envelope.ts';
+import { MAX_SESSIONS } from '../../../src/consensus/state-machine/session-table.ts';
+import { CONFIGURATION, createReplicatedTester, NO_OP, opening, seal, sessionOf } from './replicated-tester.ts';
 
 const test = suite('state machine: sessions');
 

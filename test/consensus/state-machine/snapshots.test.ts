@@ -6,12 +6,12 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packPayloads } from '../../../src/consensus/raft/entries.js';
-import type { Result } from '../../../src/consensus/state-machine/envelope.js';
-import { createReplicatedState, type ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
-import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { runsOf } from '../../support/in-full.js';
+import { packPayloads } from '../../../src/consensus/raft/entries.ts';
+import type { Result } from '../../../src/consensus/state-machine/envelope.ts';
+import { createReplicatedState, type ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.ts';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { runsOf } from '../../support/in-full.ts';
 import {
   BOOTSTRAP,
   createReplicatedTester,
@@ -20,7 +20,7 @@ import {
   seal,
   uuidOf,
   type ReplicatedTester,
-} from './replicated-tester.js';
+} from './replicated-tester.ts';
 
 const test = suite('state machine: snapshots');
 

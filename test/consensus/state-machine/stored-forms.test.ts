@@ -1,10 +1,10 @@
 /** Hashes and texts that are stored, or compared between nodes. A false difference would stop a process's snapshots. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readLines } from '../../../src/consensus/state-machine/canonical-json.js';
-import { hashResult } from '../../../src/consensus/state-machine/result-hash.js';
-import { checkUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
-import { createListMachine, createReplicatedTester } from './replicated-tester.js';
+import { readLines } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { hashResult } from '../../../src/consensus/state-machine/result-hash.ts';
+import { checkUserMachine } from '../../../src/consensus/state-machine/user-machine.ts';
+import { createListMachine, createReplicatedTester } from './replicated-tester.ts';
 
 const test = suite('state machine: stored forms');
 

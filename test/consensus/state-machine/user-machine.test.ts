@@ -1,9 +1,9 @@
 /** A user's own state machine in place of the metadata. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { MethodFailure, StateMachine } from '../../../src/consensus/state-machine/state-machine.js';
-import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
-import { createListMachine } from './replicated-tester.js';
+import type { MethodFailure, StateMachine } from '../../../src/consensus/state-machine/state-machine.ts';
+import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.ts';
+import { createListMachine } from './replicated-tester.ts';
 
 const test = suite('state machine: a user’s own');
 

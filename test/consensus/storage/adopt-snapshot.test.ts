@@ -1,14 +1,14 @@
 /** A node that starts takes the newest snapshot of the other nodes. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { adoptNewestSnapshot } from '../../../src/consensus/storage/adopt-snapshot.js';
+import { adoptNewestSnapshot } from '../../../src/consensus/storage/adopt-snapshot.ts';
 import {
   createSnapshotWriter,
   newestSnapshot,
   readSnapshotContent,
-} from '../../../src/consensus/storage/snapshot-files.js';
-import { identity, snapshotAt } from './support/logs.js';
-import { createMemoryDisk } from './support/memory-disk.js';
+} from '../../../src/consensus/storage/snapshot-files.ts';
+import { identity, snapshotAt } from './support/logs.ts';
+import { createMemoryDisk } from './support/memory-disk.ts';
 
 const test = suite('adopting a snapshot');
 

@@ -1,11 +1,11 @@
 /** The files that describe the cluster and the nodes of a data folder, after a crash at any point of a change. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../../src/base/errors/errors.js';
-import { createRandom } from '../../../src/base/random/random.js';
-import { NEWEST_RULES } from '../../../src/base/versions/rules.js';
-import { DiskCrash, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
-import { allSurvives, drawSurvival, nothingSurvives } from '../../../src/simulation/disk/survival.js';
+import { ClusterError } from '../../../src/base/errors/errors.ts';
+import { createRandom } from '../../../src/base/random/random.ts';
+import { NEWEST_RULES } from '../../../src/base/versions/rules.ts';
+import { DiskCrash, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.ts';
+import { allSurvives, drawSurvival, nothingSurvives } from '../../../src/simulation/disk/survival.ts';
 import {
   allowNewestRules,
   makeNodeFolder,
@@ -16,12 +16,12 @@ import {
   removeNodeFolder,
   writeClusterFile,
   type ClusterFile,
-} from '../../../src/consensus/storage/data-folder.js';
-import { createLogFiles, openLogFiles } from '../../../src/consensus/storage/log-files.js';
-import type { Disk } from '../../../src/consensus/storage/disk.js';
-import { readJsonFile } from '../../../src/consensus/storage/json-file.js';
-import type { StorageIdentity } from '../../../src/consensus/storage/storage.js';
-import { persistOf, snapshotAt } from './support/logs.js';
+} from '../../../src/consensus/storage/data-folder.ts';
+import { createLogFiles, openLogFiles } from '../../../src/consensus/storage/log-files.ts';
+import type { Disk } from '../../../src/consensus/storage/disk.ts';
+import { readJsonFile } from '../../../src/consensus/storage/json-file.ts';
+import type { StorageIdentity } from '../../../src/consensus/storage/storage.ts';
+import { persistOf, snapshotAt } from './support/logs.ts';
 
 const DATA = 'data';
 const RANDOM_CRASHES = 5;

@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { spaceOfDisk } from '../../../src/consensus/storage/node-disk.js';
+import { spaceOfDisk } from '../../../src/consensus/storage/node-disk.ts';
 
 const test = suite('the space of a disk');
 

@@ -7,10 +7,10 @@ import fs, { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { mock } from 'node:test';
 import * as assert from 'uvu/assert';
-import { lockFolder, type FolderLock } from '../../../src/consensus/storage/folder-lock.js';
-import { createNodeDisk } from '../../../src/consensus/storage/node-disk.js';
-import { eventually, withDeadline } from '../../support/deadline.js';
-import { assertFreeAtOnce, assertInUse, leaveLock, lockSuite, onLinux, ownerIn } from './support/locks.js';
+import { lockFolder, type FolderLock } from '../../../src/consensus/storage/folder-lock.ts';
+import { createNodeDisk } from '../../../src/consensus/storage/node-disk.ts';
+import { eventually, withDeadline } from '../../support/deadline.ts';
+import { assertFreeAtOnce, assertInUse, leaveLock, lockSuite, onLinux, ownerIn } from './support/locks.ts';
 
 const RACERS = 6;
 

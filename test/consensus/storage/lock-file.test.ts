@@ -5,10 +5,10 @@
 import fs, { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { ClusterError } from '../../../src/base/errors/errors.js';
-import { lockFolder, readUnused } from '../../../src/consensus/storage/folder-lock.js';
-import { eventually } from '../../support/deadline.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { ClusterError } from '../../../src/base/errors/errors.ts';
+import { lockFolder, readUnused } from '../../../src/consensus/storage/folder-lock.ts';
+import { eventually } from '../../support/deadline.ts';
 import {
   assertFreeAtOnce,
   assertInUse,
@@ -18,7 +18,7 @@ import {
   onLinux,
   ownerIn,
   refusalOf,
-} from './support/locks.js';
+} from './support/locks.ts';
 
 const test = lockSuite('lock file');
 

@@ -3,9 +3,9 @@ import fs from 'node:fs';
 import { mock } from 'node:test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { lockKeeper, writeLockFile } from '../../../src/consensus/storage/lock-file.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { eventually } from '../../support/deadline.js';
+import { lockKeeper, writeLockFile } from '../../../src/consensus/storage/lock-file.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { eventually } from '../../support/deadline.ts';
 
 const test = suite('lock keeper');
 

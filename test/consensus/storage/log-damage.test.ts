@@ -1,12 +1,12 @@
 /** Damage to a log: data that were never synced are removed, and any sign that synced data are gone is refused. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../../src/base/errors/errors.js';
-import { must } from '../../../src/base/errors/assert.js';
-import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../../src/consensus/storage/log-files.js';
-import { scanLogFiles } from '../../../src/consensus/storage/log-scan.js';
-import { entriesOf, identity, persistOf, run, snapshotAt } from './support/logs.js';
-import { createMemoryDisk, type MemoryDisk } from './support/memory-disk.js';
+import { ClusterError } from '../../../src/base/errors/errors.ts';
+import { must } from '../../../src/base/errors/assert.ts';
+import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../../src/consensus/storage/log-files.ts';
+import { scanLogFiles } from '../../../src/consensus/storage/log-scan.ts';
+import { entriesOf, identity, persistOf, run, snapshotAt } from './support/logs.ts';
+import { createMemoryDisk, type MemoryDisk } from './support/memory-disk.ts';
 
 const test = suite('log damage');
 const HEADER_BYTES = 512;

@@ -7,12 +7,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Persist } from '../../../src/consensus/raft/messages.js';
-import type { StoredState } from '../../../src/consensus/raft/state.js';
-import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../../src/consensus/storage/log-files.js';
-import { createNodeDisk } from '../../../src/consensus/storage/node-disk.js';
-import { scanLogFiles } from '../../../src/consensus/storage/log-scan.js';
-import { entriesOf, identity, persistOf, run, snapshotAt } from './support/logs.js';
+import type { Persist } from '../../../src/consensus/raft/messages.ts';
+import type { StoredState } from '../../../src/consensus/raft/state.ts';
+import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../../src/consensus/storage/log-files.ts';
+import { createNodeDisk } from '../../../src/consensus/storage/node-disk.ts';
+import { scanLogFiles } from '../../../src/consensus/storage/log-scan.ts';
+import { entriesOf, identity, persistOf, run, snapshotAt } from './support/logs.ts';
 
 const test = suite<{ options: LogFilesOptions }>('log files');
 const vote = { id: 2, incarnation: 'incarnation-2' };

@@ -1,7 +1,7 @@
 /** The tail of a log, damaged at some of the places that the storage gate of the proof tries one by one. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ACKNOWLEDGED, flipTail, recoverUndamaged, truncateTail, zeroSectors } from './log-tail.js';
+import { ACKNOWLEDGED, flipTail, recoverUndamaged, truncateTail, zeroSectors } from './log-tail.ts';
 
 const test = suite('log tail');
 /** Not a divisor of a sector or of the bits in a byte. */

@@ -4,11 +4,11 @@
  * in a crash during a write.
  */
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { ClusterError } from '../../../src/base/errors/errors.js';
-import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../../src/consensus/storage/log-files.js';
-import { identity, persistOf, run, snapshotAt } from './support/logs.js';
-import { createMemoryDisk, type MemoryDisk } from './support/memory-disk.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { ClusterError } from '../../../src/base/errors/errors.ts';
+import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../../src/consensus/storage/log-files.ts';
+import { identity, persistOf, run, snapshotAt } from './support/logs.ts';
+import { createMemoryDisk, type MemoryDisk } from './support/memory-disk.ts';
 
 const FILE = 'n/log-00000001';
 const TAIL_BYTES = 64 * 1024;

@@ -1,10 +1,10 @@
 /** Folders that were set aside survive later tools, and their crashes. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { makeNewFolder, newClusterFile, takeNewFolders } from '../../../src/consensus/storage/data-folder.js';
-import { numberOldFolders } from '../../../src/consensus/storage/old-folders.js';
-import { DiskCrash, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
-import { allSurvives, nothingSurvives, type Survival } from '../../../src/simulation/disk/survival.js';
+import { makeNewFolder, newClusterFile, takeNewFolders } from '../../../src/consensus/storage/data-folder.ts';
+import { numberOldFolders } from '../../../src/consensus/storage/old-folders.ts';
+import { DiskCrash, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.ts';
+import { allSurvives, nothingSurvives, type Survival } from '../../../src/simulation/disk/survival.ts';
 
 const test = suite('old folders');
 

@@ -4,11 +4,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../../src/base/errors/errors.js';
-import { createLogFiles, openLogFiles } from '../../../src/consensus/storage/log-files.js';
-import type { FileDurability } from '../../../src/consensus/storage/storage.js';
-import { entriesOf, identity, persistOf, run, snapshotAt } from './support/logs.js';
-import { createMemoryDisk, type MemoryDisk } from './support/memory-disk.js';
+import { ClusterError } from '../../../src/base/errors/errors.ts';
+import { createLogFiles, openLogFiles } from '../../../src/consensus/storage/log-files.ts';
+import type { FileDurability } from '../../../src/consensus/storage/storage.ts';
+import { entriesOf, identity, persistOf, run, snapshotAt } from './support/logs.ts';
+import { createMemoryDisk, type MemoryDisk } from './support/memory-disk.ts';
 
 const test = suite('older copy');
 const FOLDER = 'data/node-1';

@@ -1,10 +1,10 @@
 /** The disk in memory: it behaves like any other, reuses blocks, and its table is consistent at any moment. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createRandom, drawInteger } from '../../../src/base/random/random.js';
-import { createLogFiles, openLogFiles } from '../../../src/consensus/storage/log-files.js';
-import { clearSharedMemory, createSharedDisk, createSharedMemory } from '../../../src/consensus/storage/shared-disk.js';
-import { entriesOf, identity, persistOf, run, snapshotAt } from './support/logs.js';
+import { createRandom, drawInteger } from '../../../src/base/random/random.ts';
+import { createLogFiles, openLogFiles } from '../../../src/consensus/storage/log-files.ts';
+import { clearSharedMemory, createSharedDisk, createSharedMemory } from '../../../src/consensus/storage/shared-disk.ts';
+import { entriesOf, identity, persistOf, run, snapshotAt } from './support/logs.ts';
 
 const test = suite('shared disk');
 const BLOCK_BYTES = 256 * 1024;

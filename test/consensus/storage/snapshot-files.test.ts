@@ -1,22 +1,22 @@
 /** Snapshots in files: each is complete or missing, and can be read in parts, each of which is verified. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { ClusterError } from '../../../src/base/errors/errors.js';
-import { openFileSnapshots } from '../../../src/consensus/storage/file-snapshots.js';
-import { createLogFiles } from '../../../src/consensus/storage/log-files.js';
-import { openStorage } from '../../../src/consensus/storage/open-storage.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { ClusterError } from '../../../src/base/errors/errors.ts';
+import { openFileSnapshots } from '../../../src/consensus/storage/file-snapshots.ts';
+import { createLogFiles } from '../../../src/consensus/storage/log-files.ts';
+import { openStorage } from '../../../src/consensus/storage/open-storage.ts';
 import {
   createSnapshotWriter,
   newestSnapshot,
   openSnapshotFile,
   readSnapshotContent,
   snapshotPath,
-} from '../../../src/consensus/storage/snapshot-files.js';
-import { createVolatileSnapshots } from '../../../src/consensus/storage/volatile-snapshots.js';
-import type { NewSnapshot, SnapshotStore } from '../../../src/consensus/storage/snapshot-store.js';
-import { identity, snapshotAt } from './support/logs.js';
-import { createMemoryDisk, type MemoryDisk } from './support/memory-disk.js';
+} from '../../../src/consensus/storage/snapshot-files.ts';
+import { createVolatileSnapshots } from '../../../src/consensus/storage/volatile-snapshots.ts';
+import type { NewSnapshot, SnapshotStore } from '../../../src/consensus/storage/snapshot-store.ts';
+import { identity, snapshotAt } from './support/logs.ts';
+import { createMemoryDisk, type MemoryDisk } from './support/memory-disk.ts';
 
 const test = suite('snapshot files');
 const to = { id: 2, incarnation: 'incarnation-2' };

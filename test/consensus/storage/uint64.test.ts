@@ -1,7 +1,7 @@
 /** Counts as eight bytes: the same as a BigInt makes of them. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { getUint64, setUint64 } from '../../../src/consensus/storage/uint64.js';
+import { getUint64, setUint64 } from '../../../src/consensus/storage/uint64.ts';
 
 const test = suite('uint64');
 

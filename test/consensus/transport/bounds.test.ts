@@ -1,11 +1,11 @@
 /** Credits and queues: a link never holds more than its limits, whatever its two ends do. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RaftMessage } from '../../../src/consensus/raft/messages.js';
-import { LinkLimits } from '../../../src/consensus/transport/limits.js';
-import { report } from '../../../src/consensus/transport/link-state.js';
-import { receive, setFaults } from '../../../src/consensus/transport/link.js';
-import { estimateBytes, groupByPeer } from '../../../src/consensus/transport/packing.js';
+import type { RaftMessage } from '../../../src/consensus/raft/messages.ts';
+import { LinkLimits } from '../../../src/consensus/transport/limits.ts';
+import { report } from '../../../src/consensus/transport/link-state.ts';
+import { receive, setFaults } from '../../../src/consensus/transport/link.ts';
+import { estimateBytes, groupByPeer } from '../../../src/consensus/transport/packing.ts';
 import {
   advance,
   connectedScenario,
@@ -16,7 +16,7 @@ import {
   rounds,
   send,
   settle,
-} from './scenario.js';
+} from './scenario.ts';
 
 const bounds = suite('transport: bounds');
 const { maxUncreditedFrames, maxQueuedMessages, maxQueuedBytes, maxMessagesPerFrame, creditBatchFrames } = LinkLimits;

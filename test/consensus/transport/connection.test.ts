@@ -1,9 +1,9 @@
 /** Breaks, cuts and deaths: their effect on messages in flight, and which end is notified. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LinkLimits } from '../../../src/consensus/transport/limits.js';
-import { directionsOf, nextWakeUp, report } from '../../../src/consensus/transport/link-state.js';
-import { cut, heal, receive, setFaults } from '../../../src/consensus/transport/link.js';
+import { LinkLimits } from '../../../src/consensus/transport/limits.ts';
+import { directionsOf, nextWakeUp, report } from '../../../src/consensus/transport/link-state.ts';
+import { cut, heal, receive, setFaults } from '../../../src/consensus/transport/link.ts';
 import {
   advance,
   attachInstance,
@@ -16,8 +16,8 @@ import {
   rounds,
   send,
   settle,
-} from './scenario.js';
-import type { Scenario } from './scenario.js';
+} from './scenario.ts';
+import type { Scenario } from './scenario.ts';
 
 const connection = suite('transport: connection');
 

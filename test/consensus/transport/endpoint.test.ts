@@ -1,11 +1,11 @@
 /** A node's end of a link: which lives it sends to, and how much it sends before the link has taken it. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RaftMessage } from '../../../src/consensus/raft/messages.js';
-import { createEndpoint, type Endpoint } from '../../../src/consensus/transport/endpoint.js';
-import { LinkLimits } from '../../../src/consensus/transport/limits.js';
-import type { NodeToLink } from '../../../src/consensus/transport/messages.js';
-import { heartbeat, helloOf } from './scenario.js';
+import type { RaftMessage } from '../../../src/consensus/raft/messages.ts';
+import { createEndpoint, type Endpoint } from '../../../src/consensus/transport/endpoint.ts';
+import { LinkLimits } from '../../../src/consensus/transport/limits.ts';
+import type { NodeToLink } from '../../../src/consensus/transport/messages.ts';
+import { heartbeat, helloOf } from './scenario.ts';
 
 const suiteOfEndpoint = suite('transport: endpoint');
 

@@ -1,11 +1,11 @@
 /** Each fault of a direction by its rate; seeded, with bounds of several standard deviations. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LinkLimits } from '../../../src/consensus/transport/limits.js';
-import { directionsOf, nextWakeUp, report } from '../../../src/consensus/transport/link-state.js';
-import { heal, setFaults, setRegionDelay } from '../../../src/consensus/transport/link.js';
-import { advance, connectedScenario, nodeOf, rounds, send, settle } from './scenario.js';
-import type { Scenario } from './scenario.js';
+import { LinkLimits } from '../../../src/consensus/transport/limits.ts';
+import { directionsOf, nextWakeUp, report } from '../../../src/consensus/transport/link-state.ts';
+import { heal, setFaults, setRegionDelay } from '../../../src/consensus/transport/link.ts';
+import { advance, connectedScenario, nodeOf, rounds, send, settle } from './scenario.ts';
+import type { Scenario } from './scenario.ts';
 
 const faults = suite('transport: faults');
 const MESSAGES = 2_000;

@@ -1,12 +1,12 @@
 /** Which nodes a link accepts, and when it tries again. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { backOffMs } from '../../../src/consensus/transport/connection.js';
-import { LinkLimits } from '../../../src/consensus/transport/limits.js';
-import { nextWakeUp, report } from '../../../src/consensus/transport/link-state.js';
-import { receive, setFaults } from '../../../src/consensus/transport/link.js';
-import type { Hello } from '../../../src/consensus/transport/messages.js';
-import { createRandom } from '../../../src/base/random/random.js';
+import { backOffMs } from '../../../src/consensus/transport/connection.ts';
+import { LinkLimits } from '../../../src/consensus/transport/limits.ts';
+import { nextWakeUp, report } from '../../../src/consensus/transport/link-state.ts';
+import { receive, setFaults } from '../../../src/consensus/transport/link.ts';
+import type { Hello } from '../../../src/consensus/transport/messages.ts';
+import { createRandom } from '../../../src/base/random/random.ts';
 import {
   advance,
   attachInstance,
@@ -16,7 +16,7 @@ import {
   restart,
   settle,
   type Scenario,
-} from './scenario.js';
+} from './scenario.ts';
 
 const handshake = suite('transport: handshake');
 

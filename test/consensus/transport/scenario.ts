@@ -2,11 +2,11 @@
  * A link in virtual time between two stand-ins for nodes, which answer the handshake, keep what they receive and return
  * credit.
  */
-import { must } from '../../../src/base/errors/assert.js';
-import type { RaftMessage } from '../../../src/consensus/raft/messages.js';
-import { createLink, nextWakeUp, takePosts, type Link } from '../../../src/consensus/transport/link-state.js';
-import { attach, detached, receive, wake } from '../../../src/consensus/transport/link.js';
-import type { Hello, LinkToNode } from '../../../src/consensus/transport/messages.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { RaftMessage } from '../../../src/consensus/raft/messages.ts';
+import { createLink, nextWakeUp, takePosts, type Link } from '../../../src/consensus/transport/link-state.ts';
+import { attach, detached, receive, wake } from '../../../src/consensus/transport/link.ts';
+import type { Hello, LinkToNode } from '../../../src/consensus/transport/messages.ts';
 
 export interface StandIn {
   /** The node's answer to a handshake; null for no answer. */

@@ -4,11 +4,11 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packPayloads } from '../../../src/consensus/raft/entries.js';
-import type { RaftMessage } from '../../../src/consensus/raft/messages.js';
-import { flatten, unflatten } from '../../../src/consensus/transport/flat-frames.js';
-import { LinkLimits } from '../../../src/consensus/transport/limits.js';
-import { SpareFollowers } from '../../../src/consensus/transport/spare-followers.js';
+import { packPayloads } from '../../../src/consensus/raft/entries.ts';
+import type { RaftMessage } from '../../../src/consensus/raft/messages.ts';
+import { flatten, unflatten } from '../../../src/consensus/transport/flat-frames.ts';
+import { LinkLimits } from '../../../src/consensus/transport/limits.ts';
+import { SpareFollowers } from '../../../src/consensus/transport/spare-followers.ts';
 
 const test = suite('transport: spare followers');
 const member = (id: number) => ({ id, incarnation: `storage-${id}` });

@@ -5,9 +5,9 @@
 import { createHash } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
-import { download } from '../../support/project/downloads.js';
-import { runProgram } from '../../support/project/installed-package.js';
-import type { TableReport } from './run-table.js';
+import { download } from '../../support/project/downloads.ts';
+import { runProgram } from '../../support/project/installed-package.ts';
+import type { TableReport } from './run-table.ts';
 
 const RUNNER = fileURLToPath(new URL('run-table.js', import.meta.url));
 const TIMEOUT_MS = 600_000;

@@ -5,9 +5,9 @@
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { repositoryRoot } from '../../support/project/repository.js';
-import { isInFull } from '../../support/in-full.js';
-import { checkTable, PINNED_IMMER } from './check-table.js';
+import { repositoryRoot } from '../../support/project/repository.ts';
+import { isInFull } from '../../support/in-full.ts';
+import { checkTable, PINNED_IMMER } from './check-table.ts';
 
 const test = suite('the table of idioms');
 

@@ -3,7 +3,7 @@
  * @proof It takes minutes, and depends on what the libraries have published.
  */
 import { suite } from 'uvu';
-import { checkTable } from './check-table.js';
+import { checkTable } from './check-table.ts';
 
 const test = suite('the table of idioms');
 

@@ -3,8 +3,8 @@
  * @long In full, it takes minutes.
  */
 import { suite } from 'uvu';
-import { isInFull } from '../../support/in-full.js';
-import { checkLargeValues } from './model.js';
+import { isInFull } from '../../support/in-full.ts';
+import { checkLargeValues } from './model.ts';
 
 const test = suite('a defined state machine against a model, large values 3');
 

@@ -3,11 +3,11 @@
  * them all, and its captures are encoded only at the end. The others keep restoring its snapshots.
  */
 import * as assert from 'uvu/assert';
-import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
-import { copyValue, rootPath } from '../../../src/definitions/values/values.js';
-import { change, initial, show, type MoreSteps } from '../random-commands.js';
-import { command, query, restoredFrom } from '../replicas.js';
+import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.ts';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
+import { copyValue, rootPath } from '../../../src/definitions/values/values.ts';
+import { change, initial, show, type MoreSteps } from '../random-commands.ts';
+import { command, query, restoredFrom } from '../replicas.ts';
 
 const COMMANDS_A_RUN = 40;
 const LARGE_FILES = 3;

@@ -1,7 +1,7 @@
 /** Random commands on small values, against the model of `model.ts`. */
 import { suite } from 'uvu';
-import { isInFull } from '../../support/in-full.js';
-import { checkSmallValues } from './model.js';
+import { isInFull } from '../../support/in-full.ts';
+import { checkSmallValues } from './model.ts';
 
 const test = suite('a defined state machine against a model');
 

@@ -6,9 +6,9 @@ import { fileURLToPath } from 'node:url';
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { drillCalls, type Cluster, type ClusterError } from '../../../src/index.js';
-import { startProgram } from '../../support/cli/command.js';
-import bank from '../../support/machines/bank-machine.js';
+import { drillCalls, type Cluster, type ClusterError } from '../../../src/index.ts';
+import { startProgram } from '../../support/cli/command.ts';
+import bank from '../../support/machines/bank-machine.ts';
 
 const test = suite('drillCalls()');
 

@@ -6,8 +6,8 @@ import { rejects } from 'node:assert/strict';
 import { runInThisContext } from 'node:vm';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { drillCalls, type Cluster, type MetadataStore } from '../../../src/index.js';
-import { withCluster } from '../../support/clusters.js';
+import { drillCalls, type Cluster, type MetadataStore } from '../../../src/index.ts';
+import { withCluster } from '../../support/clusters.ts';
 
 const test = suite('failed runs of drillCalls()');
 

@@ -1,6 +1,6 @@
 /** A drill whose worker crashes, under a runner that listens for uncaught errors itself. */
 import { test } from 'node:test';
-import { drillCalls } from '../../../src/index.js';
+import { drillCalls } from '../../../src/index.ts';
 
 await test('a worker that crashes', () =>
   drillCalls({

@@ -1,11 +1,11 @@
 /** Checks the cells of a drill's accounts, and the precondition of its remedy. */
-import type { DrillAccount } from '../../../src/index.js';
-import { distinct } from './evidence-rules.js';
-import type { Drilled } from './faults.js';
-import { at, beside, DRILL, isPast, NO_RESPONSE, type Ledger } from './ledger.js';
-import { OUTPUT_TOPICS } from './plan.js';
-import { CLIENT } from './service.js';
-import { isWithin, type Rule } from './statements.js';
+import type { DrillAccount } from '../../../src/index.ts';
+import { distinct } from './evidence-rules.ts';
+import type { Drilled } from './faults.ts';
+import { at, beside, DRILL, isPast, NO_RESPONSE, type Ledger } from './ledger.ts';
+import { OUTPUT_TOPICS } from './plan.ts';
+import { CLIENT } from './service.ts';
+import { isWithin, type Rule } from './statements.ts';
 
 export function checkAccounts({ result, ledger, quiet }: Drilled) {
   const rows = result.accounts ?? [];

@@ -1,10 +1,10 @@
 /** The sentences of a drill's evidence, each with its check. */
-import type { Drilled } from './faults.js';
-import { at, isPast, type Act, type Entry, type Ledger } from './ledger.js';
-import { dutiesOf } from './plan.js';
-import { CLIENT } from './service.js';
-import { isWithin, type Rule } from './statements.js';
-import { outputIn, truthOf } from './truth.js';
+import type { Drilled } from './faults.ts';
+import { at, isPast, type Act, type Entry, type Ledger } from './ledger.ts';
+import { dutiesOf } from './plan.ts';
+import { CLIENT } from './service.ts';
+import { isWithin, type Rule } from './statements.ts';
+import { outputIn, truthOf } from './truth.ts';
 
 /** Reports round to a tenth of a second, and threads round their clocks. */
 const ROUNDING_MS = 80;

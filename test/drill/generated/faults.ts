@@ -1,11 +1,11 @@
 /** Drills the service of a plan, and returns each result with the ledger of the run that it describes. */
-import { drill, type Cluster, type DrillProgress, type DrillResult } from '../../../src/index.js';
-import { pause } from '../../support/runtime/pause.js';
-import type { Interval, Ledger } from './ledger.js';
-import { WAVES, type Plan } from './plan.js';
-import { PATIENT } from './scenario.js';
-import { chainsOf, fulfilledBy } from './truth.js';
-import { WatchedTest } from './watched-test.js';
+import { drill, type Cluster, type DrillProgress, type DrillResult } from '../../../src/index.ts';
+import { pause } from '../../support/runtime/pause.ts';
+import type { Interval, Ledger } from './ledger.ts';
+import { WAVES, type Plan } from './plan.ts';
+import { PATIENT } from './scenario.ts';
+import { chainsOf, fulfilledBy } from './truth.ts';
+import { WatchedTest } from './watched-test.ts';
 
 const OF_ONE_BROKER = ['ack-lost', 'write-refused', 'outage', 'write-denied', 'evicted', 'rebalance'];
 const OF_TWO_BROKERS = ['leader-moved', 'leader-lost', 'coordinator-moved', 'write-refused'];

@@ -4,18 +4,18 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isInFull } from '../../support/in-full.js';
-import type { Checked } from './checked.js';
-import { Ledger, TEST } from './ledger.js';
-import { checkMistakes, checkService, textOf } from './oracle.js';
-import { MISTAKES } from './mistakes.js';
-import { dutiesOf, ORDERS, outputsOf, planOf } from './plan.js';
-import { checkPrograms } from './programs/oracle.js';
-import { programPlanOf, type ProgramPlan } from './programs/plan.js';
-import { reportRules } from './report-rules.js';
-import { checkStatements } from './statements.js';
-import { truthOf } from './truth.js';
-import type { WatchedTest } from './watched-test.js';
+import { isInFull } from '../../support/in-full.ts';
+import type { Checked } from './checked.ts';
+import { Ledger, TEST } from './ledger.ts';
+import { checkMistakes, checkService, textOf } from './oracle.ts';
+import { MISTAKES } from './mistakes.ts';
+import { dutiesOf, ORDERS, outputsOf, planOf } from './plan.ts';
+import { checkPrograms } from './programs/oracle.ts';
+import { programPlanOf, type ProgramPlan } from './programs/plan.ts';
+import { reportRules } from './report-rules.ts';
+import { checkStatements } from './statements.ts';
+import { truthOf } from './truth.ts';
+import type { WatchedTest } from './watched-test.ts';
 
 const test = suite('generated services');
 

@@ -1,5 +1,5 @@
 /** `node dist/test/drill/generated/main.js faults|programs|mistakes SEED [RUNS] [AT_ONCE]` judges generated runs. */
-import { checkCommands, checkFaults, checkMistakes, summaryOf, textOf } from './oracle.js';
+import { checkCommands, checkFaults, checkMistakes, summaryOf, textOf } from './oracle.ts';
 
 const [kind = '', ...numbers] = process.argv.slice(2);
 const [from = 1, runs = 1, atOnce = 1] = numbers.map(Number);

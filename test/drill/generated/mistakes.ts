@@ -1,9 +1,9 @@
 /** The mistakes of test writers. Each is played with the service of a plan, and ends with the report of the test. */
-import type { Cluster } from '../../../src/index.js';
-import { ORDERS, OUTPUT_TOPICS, WAVES, type Plan } from './plan.js';
-import { PATIENT } from './scenario.js';
-import { GROUP } from './service.js';
-import { WatchedTest } from './watched-test.js';
+import type { Cluster } from '../../../src/index.ts';
+import { ORDERS, OUTPUT_TOPICS, WAVES, type Plan } from './plan.ts';
+import { PATIENT } from './scenario.ts';
+import { GROUP } from './service.ts';
+import { WatchedTest } from './watched-test.ts';
 
 interface Mistake {
   /** What a report must have to make the mistake visible. */

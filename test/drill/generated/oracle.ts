@@ -1,18 +1,18 @@
 /** Runs generated services under faults and under mistakes, and checks what Conclave says about them. */
-import { startCluster } from '../../../src/index.js';
-import { checkAccounts, remedyRules } from './account-rules.js';
-import type { Checked } from './checked.js';
-import { evidenceRules } from './evidence-rules.js';
-import { drillService, type Drilled } from './faults.js';
-import { MISTAKES, playMistake } from './mistakes.js';
-import { planOf } from './plan.js';
-import { checkPrograms } from './programs/oracle.js';
-import { programPlanOf } from './programs/plan.js';
-import { reportRules, type Planted } from './report-rules.js';
-import { checkStatements } from './statements.js';
-import { truthOf } from './truth.js';
-import { checkVerdict, countsAsFailure } from './verdicts.js';
-import type { WatchedTest } from './watched-test.js';
+import { startCluster } from '../../../src/index.ts';
+import { checkAccounts, remedyRules } from './account-rules.ts';
+import type { Checked } from './checked.ts';
+import { evidenceRules } from './evidence-rules.ts';
+import { drillService, type Drilled } from './faults.ts';
+import { MISTAKES, playMistake } from './mistakes.ts';
+import { planOf } from './plan.ts';
+import { checkPrograms } from './programs/oracle.ts';
+import { programPlanOf } from './programs/plan.ts';
+import { reportRules, type Planted } from './report-rules.ts';
+import { checkStatements } from './statements.ts';
+import { truthOf } from './truth.ts';
+import { checkVerdict, countsAsFailure } from './verdicts.ts';
+import type { WatchedTest } from './watched-test.ts';
 
 export interface Campaign {
   readonly from: number;

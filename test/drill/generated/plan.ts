@@ -1,5 +1,5 @@
 /** What a seed generates: a service made of parts, its test, and what each order should lead to. */
-import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
+import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.ts';
 
 const PARTS = ['filter', 'batch', 'fan-out', 'parallel', 'dead-letters', 'random-ids', 'shared-id'] as const;
 const COMMITS = ['after', 'after', 'before', 'timer'] as const;

@@ -2,10 +2,10 @@
  * The statements of a failed test's report, each with its check. The clients go on while a report is made, so a number
  * must lie between what had surely happened when the report began, and what may have happened when it ended.
  */
-import { at, beside, DRILL, isPast, NO_RESPONSE, TEST, type Act, type Entry, type Interval } from './ledger.js';
-import { TRANSACTIONAL_ID } from './service.js';
-import { isWithin, parseCount, type Rule } from './statements.js';
-import type { Said, WatchedTest } from './watched-test.js';
+import { at, beside, DRILL, isPast, NO_RESPONSE, TEST, type Act, type Entry, type Interval } from './ledger.ts';
+import { TRANSACTIONAL_ID } from './service.ts';
+import { isWithin, parseCount, type Rule } from './statements.ts';
+import type { Said, WatchedTest } from './watched-test.ts';
 
 /** Threads round their clocks. */
 const CLOCK_MS = 25;

@@ -1,10 +1,10 @@
 /** One run of a generated test: its topics, its service, and its calls of the helpers, which the ledger gets too. */
-import type { Cluster } from '../../../src/index.js';
-import { eventually } from '../../support/deadline.js';
-import { register } from '../../support/registry/registry.js';
-import { Ledger, TEST, type Entry } from './ledger.js';
-import { OUTPUT_TOPICS, type Order, type Plan } from './plan.js';
-import { Service, type Wiring } from './service.js';
+import type { Cluster } from '../../../src/index.ts';
+import { eventually } from '../../support/deadline.ts';
+import { register } from '../../support/registry/registry.ts';
+import { Ledger, TEST, type Entry } from './ledger.ts';
+import { OUTPUT_TOPICS, type Order, type Plan } from './plan.ts';
+import { Service, type Wiring } from './service.ts';
 
 export const PATIENT = { timeoutMs: 120_000 };
 const TOPICS = ['orders', ...OUTPUT_TOPICS];

@@ -1,10 +1,10 @@
 /** The service of a plan, on kafkajs. It reads orders in the group `billing`, and keeps the ledger. */
 import { randomUUID } from 'node:crypto';
 import { Partitioners, type Consumer, type EachBatchPayload, type Producer, type Transaction } from 'kafkajs';
-import { pause } from '../../support/runtime/pause.js';
-import type { Ledger } from './ledger.js';
-import { dutiesOf, ORDERS, outputsOf, type Order, type Output, type Plan } from './plan.js';
-import { tapped } from './tap.js';
+import { pause } from '../../support/runtime/pause.ts';
+import type { Ledger } from './ledger.ts';
+import { dutiesOf, ORDERS, outputsOf, type Order, type Output, type Plan } from './plan.ts';
+import { tapped } from './tap.ts';
 
 export const CLIENT = 'biller';
 export const GROUP = 'billing';

@@ -1,6 +1,6 @@
 /** Clients of kafkajs that enter each of their requests in a ledger, including the attempts that they hide. */
 import { Kafka, logLevel } from 'kafkajs';
-import type { Act, Entry, Ledger } from './ledger.js';
+import type { Act, Entry, Ledger } from './ledger.ts';
 
 const METHODS = `produce fetch offsetCommit offsetFetch listOffsets metadata findGroupCoordinator joinGroup syncGroup
   heartbeat leaveGroup initProducerId addPartitionsToTxn endTxn connect disconnect`.split(/\s+/);

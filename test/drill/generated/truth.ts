@@ -1,7 +1,7 @@
 /** What has become of each order in a run, by the ledger and by what the service is meant to do. */
-import { at, isPast, type Entry, type Ledger } from './ledger.js';
-import { dutiesOf, ORDERS, outputsOf, type Output, type Plan } from './plan.js';
-import { CLIENT, GROUP } from './service.js';
+import { at, isPast, type Entry, type Ledger } from './ledger.ts';
+import { dutiesOf, ORDERS, outputsOf, type Output, type Plan } from './plan.ts';
+import { CLIENT, GROUP } from './service.ts';
 
 export type Truth = ReturnType<typeof truthOf>;
 

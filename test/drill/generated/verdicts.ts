@@ -1,10 +1,10 @@
 /** Checks what a drill with `failOn: 'harm'` has decided about a run. */
-import { failureLines, resultLine } from '../../../src/drill/output/report-text.js';
-import { gated } from '../../../src/drill/verdicts/gate.js';
-import type { Drilled } from './faults.js';
-import { NO_RESPONSE } from './ledger.js';
-import { GROUP } from './service.js';
-import { truthOf, type Truth } from './truth.js';
+import { failureLines, resultLine } from '../../../src/drill/output/report-text.ts';
+import { gated } from '../../../src/drill/verdicts/gate.ts';
+import type { Drilled } from './faults.ts';
+import { NO_RESPONSE } from './ledger.ts';
+import { GROUP } from './service.ts';
+import { truthOf, type Truth } from './truth.ts';
 
 export function countsAsFailure({ result }: Pick<Drilled, 'result'>): boolean {
   return (result.outcome === 'failed' || result.outcome === 'timed-out') && result.excused === null;

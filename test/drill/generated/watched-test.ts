@@ -1,8 +1,8 @@
 /** A test that Conclave watches. It keeps what the report and the errors of its waits have said. */
-import { ClusterError } from '../../../src/index.js';
-import type { Interval } from './ledger.js';
-import { ORDERS } from './plan.js';
-import { Scenario } from './scenario.js';
+import { ClusterError } from '../../../src/index.ts';
+import type { Interval } from './ledger.ts';
+import { ORDERS } from './plan.ts';
+import { Scenario } from './scenario.ts';
 
 const IN_VAIN = { timeoutMs: 600 };
 

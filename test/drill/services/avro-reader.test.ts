@@ -5,10 +5,10 @@
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { installFromPypi } from '../../clients/clients.js';
-import { installWithNpm } from '../../support/project/downloads.js';
-import { repositoryRoot } from '../../support/project/repository.js';
-import { drillService } from './services.js';
+import { installFromPypi } from '../../clients/clients.ts';
+import { installWithNpm } from '../../support/project/downloads.ts';
+import { repositoryRoot } from '../../support/project/repository.ts';
+import { drillService } from './services.ts';
 
 const test = suite('drills of Avro consumers');
 

@@ -10,10 +10,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { startCommand, type CommandResult } from '../../support/cli/command.js';
-import { readCodeBlocks } from '../../support/project/pages.js';
-import { readProjectFile, repositoryRoot } from '../../support/project/repository.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { startCommand, type CommandResult } from '../../support/cli/command.ts';
+import { readCodeBlocks } from '../../support/project/pages.ts';
+import { readProjectFile, repositoryRoot } from '../../support/project/repository.ts';
 
 const test = suite('the example of a drill');
 const blocks = readCodeBlocks(must(readProjectFile('src/docs/guides/drill-example.md'), 'the page'));

@@ -5,9 +5,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { installFromPypi } from '../../clients/clients.js';
-import { drillStarted, STARTED_SERVICES } from './services.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { installFromPypi } from '../../clients/clients.ts';
+import { drillStarted, STARTED_SERVICES } from './services.ts';
 
 const test = suite('drills of services');
 

@@ -6,13 +6,13 @@ import { readFileSync } from 'node:fs';
 import { createHash } from 'node:crypto';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { SHORT_RUN } from '../../../bench/kafka/jars.js';
-import type { DrillReport } from '../../../src/index.js';
-import { installFromPypi } from '../../clients/clients.js';
-import { startCommand } from '../../support/cli/command.js';
-import { download } from '../../support/project/downloads.js';
-import { findStreamsJars } from '../../support/kafka/kafka-jars.js';
-import { repositoryRoot } from '../../support/project/repository.js';
+import { SHORT_RUN } from '../../../bench/kafka/jars.ts';
+import type { DrillReport } from '../../../src/index.ts';
+import { installFromPypi } from '../../clients/clients.ts';
+import { startCommand } from '../../support/cli/command.ts';
+import { download } from '../../support/project/downloads.ts';
+import { findStreamsJars } from '../../support/kafka/kafka-jars.ts';
+import { repositoryRoot } from '../../support/project/repository.ts';
 
 export interface Service {
   /** Also its client id. */

@@ -7,9 +7,9 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { startCluster } from '../../../src/index.js';
-import { SERVICES } from './services.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { startCluster } from '../../../src/index.ts';
+import { SERVICES } from './services.ts';
 
 const test = suite('the shipping service');
 

@@ -1,12 +1,12 @@
 /** Logs on one model of etcd, without delays. The test plays their hosts and stores, and decides what fails. */
-import type { EngineToHost, EngineToStore } from '../../../src/consensus/engine.js';
-import { EtcdLog } from '../../../src/etcd/log/etcd-log.js';
-import type { EtcdLogConfig, EtcdLogInput } from '../../../src/etcd/log/inputs.js';
-import type { KvFailure } from '../../../src/etcd/log/kv.js';
-import type { EtcdLogEffect } from '../../../src/etcd/log/outbox.js';
-import { EtcdModel } from '../../simulation/detectors/etcd/etcd-model.js';
-import { writerOf } from '../../simulation/detectors/etcd/log-process.js';
-import { packTexts, unpackTexts } from '../../simulation/detectors/etcd/store-double.js';
+import type { EngineToHost, EngineToStore } from '../../../src/consensus/engine.ts';
+import { EtcdLog } from '../../../src/etcd/log/etcd-log.ts';
+import type { EtcdLogConfig, EtcdLogInput } from '../../../src/etcd/log/inputs.ts';
+import type { KvFailure } from '../../../src/etcd/log/kv.ts';
+import type { EtcdLogEffect } from '../../../src/etcd/log/outbox.ts';
+import { EtcdModel } from '../../simulation/detectors/etcd/etcd-model.ts';
+import { writerOf } from '../../simulation/detectors/etcd/log-process.ts';
+import { packTexts, unpackTexts } from '../../simulation/detectors/etcd/store-double.ts';
 
 const TICK_MS = 20;
 

@@ -1,9 +1,9 @@
 /** Which response of etcd may confirm which reads, and that no read is left without an outcome. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { encodeHead, keys } from '../../../src/etcd/log/layout.js';
-import { Outbox } from '../../../src/etcd/log/outbox.js';
-import { ReadBarrier } from '../../../src/etcd/log/read-barrier.js';
+import { encodeHead, keys } from '../../../src/etcd/log/layout.ts';
+import { Outbox } from '../../../src/etcd/log/outbox.ts';
+import { ReadBarrier } from '../../../src/etcd/log/read-barrier.ts';
 
 const test = suite('read barrier');
 

@@ -1,8 +1,8 @@
 /** Single situations of processes that share a log, which the simulations reach rarely or do not judge. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packTexts, unpackTexts } from '../../simulation/detectors/etcd/store-double.js';
-import { Prefix, type DrivenLog } from './driven-logs.js';
+import { packTexts, unpackTexts } from '../../simulation/detectors/etcd/store-double.ts';
+import { Prefix, type DrivenLog } from './driven-logs.ts';
 
 const test = suite('a shared log');
 const PAUSE_MS = 1_500;

@@ -5,7 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.ts';
 import {
   connectStore,
   migrateFromEtcd,
@@ -15,19 +15,19 @@ import {
   type EtcdPlace,
   type MetadataStore,
   type TopicInfo,
-} from '../../../src/index.js';
-import { packPayloads, payloadAt } from '../../../src/consensus/raft/entries.js';
-import { get, put, unconditional, type Txn } from '../../../src/etcd/log/kv.js';
-import { chunkKey, decodeBatch, encodeBatch, encodeHead, keys, logKey } from '../../../src/etcd/log/layout.js';
-import { resolveAccess } from '../../../src/etcd/connect-options.js';
-import { withEtcdKeys, type EtcdKeys } from '../../../src/etcd/migration/etcd-keys.js';
-import { importState } from '../../../src/etcd/migration/import-state.js';
-import { METADATA, readStateInEtcd } from '../../../src/etcd/migration/state-in-etcd.js';
-import { codeOf, equalState, registerBrokers, startTestCluster, withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { eventually, withDeadline } from '../../support/deadline.js';
-import type { EtcdCluster } from '../../support/etcd/etcd-cluster.js';
-import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
+} from '../../../src/index.ts';
+import { packPayloads, payloadAt } from '../../../src/consensus/raft/entries.ts';
+import { get, put, unconditional, type Txn } from '../../../src/etcd/log/kv.ts';
+import { chunkKey, decodeBatch, encodeBatch, encodeHead, keys, logKey } from '../../../src/etcd/log/layout.ts';
+import { resolveAccess } from '../../../src/etcd/connect-options.ts';
+import { withEtcdKeys, type EtcdKeys } from '../../../src/etcd/migration/etcd-keys.ts';
+import { importState } from '../../../src/etcd/migration/import-state.ts';
+import { METADATA, readStateInEtcd } from '../../../src/etcd/migration/state-in-etcd.ts';
+import { codeOf, equalState, registerBrokers, startTestCluster, withCluster } from '../../support/clusters.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { eventually, withDeadline } from '../../support/deadline.ts';
+import type { EtcdCluster } from '../../support/etcd/etcd-cluster.ts';
+import { onEtcd } from '../../support/etcd/stores-in-etcd.ts';
 
 const test = suite('migrate');
 const withEtcd = onEtcd(test, 'moving a state to etcd and back', { size: 1 });

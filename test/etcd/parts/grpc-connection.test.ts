@@ -7,10 +7,10 @@ import http2, { type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { EtcdClient } from '../../../src/etcd/etcd-client.js';
-import type { KvFailure } from '../../../src/etcd/log/kv.js';
-import { GrpcConnection, GrpcError, GrpcStatus } from '../../../src/etcd/grpc-connection.js';
-import { eventually, withDeadline } from '../../support/deadline.js';
+import { EtcdClient } from '../../../src/etcd/etcd-client.ts';
+import type { KvFailure } from '../../../src/etcd/log/kv.ts';
+import { GrpcConnection, GrpcError, GrpcStatus } from '../../../src/etcd/grpc-connection.ts';
+import { eventually, withDeadline } from '../../support/deadline.ts';
 
 const test = suite('gRPC');
 

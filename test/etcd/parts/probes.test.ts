@@ -1,10 +1,10 @@
 /** What the health and the readiness on etcd make of the responses to their own requests. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { EtcdResponses } from '../../../src/etcd/etcd-messages.js';
-import { checkStore, type EtcdReport } from '../../../src/etcd/etcd-status.js';
-import { whyNotReady } from '../../../src/service/readiness.js';
-import type { ServedHandle } from '../../../src/service/served.js';
+import type { EtcdResponses } from '../../../src/etcd/etcd-messages.ts';
+import { checkStore, type EtcdReport } from '../../../src/etcd/etcd-status.ts';
+import { whyNotReady } from '../../../src/service/readiness.ts';
+import type { ServedHandle } from '../../../src/service/served.ts';
 
 const test = suite('probes on etcd');
 const SILENT = { kind: 'unavailable', message: 'no response' } as const;

@@ -5,10 +5,10 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { resolveConnectOptions } from '../../../src/etcd/connect-options.js';
-import { EtcdClient } from '../../../src/etcd/etcd-client.js';
-import { get, put, unconditional } from '../../../src/etcd/log/kv.js';
-import { onEtcd, optionsAt } from '../../support/etcd/stores-in-etcd.js';
+import { resolveConnectOptions } from '../../../src/etcd/connect-options.ts';
+import { EtcdClient } from '../../../src/etcd/etcd-client.ts';
+import { get, put, unconditional } from '../../../src/etcd/log/kv.ts';
+import { onEtcd, optionsAt } from '../../support/etcd/stores-in-etcd.ts';
 
 const test = suite("etcd's revisions");
 const onCluster = onEtcd(test, "etcd's revisions", { size: 1 });

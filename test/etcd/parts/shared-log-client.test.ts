@@ -1,9 +1,9 @@
 /** On etcd, the host acknowledges a result only once its hash is stored. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { PendingWrites } from '../../../src/consensus/client/router-extension.js';
-import type { ResultRun } from '../../../src/consensus/state-machine/result-runs.js';
-import { SharedLogClient } from '../../../src/etcd/shared-log-client.js';
+import type { PendingWrites } from '../../../src/consensus/client/router-extension.ts';
+import type { ResultRun } from '../../../src/consensus/state-machine/result-runs.ts';
+import { SharedLogClient } from '../../../src/etcd/shared-log-client.ts';
 
 const test = suite('held results');
 

@@ -1,9 +1,9 @@
 /** Several callers of a forced snapshot share one takeover. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Changes, deadlineIn } from '../../../src/consensus/client/waiting.js';
-import { Takeover } from '../../../src/etcd/takeover.js';
-import { codeOf } from '../../support/clusters.js';
+import { Changes, deadlineIn } from '../../../src/consensus/client/waiting.ts';
+import { Takeover } from '../../../src/etcd/takeover.ts';
+import { codeOf } from '../../support/clusters.ts';
 
 test('a takeover is cancelled only when its last caller has ended', async () => {
   let state = 'waiting';

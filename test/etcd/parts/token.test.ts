@@ -5,8 +5,8 @@ import http2 from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { resolveAccess } from '../../../src/etcd/connect-options.js';
-import { EtcdClient } from '../../../src/etcd/etcd-client.js';
+import { resolveAccess } from '../../../src/etcd/connect-options.ts';
+import { EtcdClient } from '../../../src/etcd/etcd-client.ts';
 
 const test = suite('tokens of etcd');
 

@@ -2,30 +2,30 @@
  * Brokers without threads, over one metadata machine. The test decides when messages arrive. Logs are in memory, which
  * outlives a killed broker.
  */
-import { must } from '../../../src/base/errors/assert.js';
-import type { AuthorizationConfig, Client } from '../../../src/kafka/broker/security/access-rules.js';
-import type { Broker } from '../../../src/kafka/broker/broker.js';
-import { flatten, unflatten } from '../../../src/kafka/broker/replication/flat-messages.js';
-import type { PeerMessage } from '../../../src/kafka/broker/replication/peer-messages.js';
-import { dispatch } from '../../../src/kafka/broker/connection/dispatch.js';
-import type { StoreResult } from '../../../src/metadata/store/broker-calls.js';
-import type { Replica } from '../../../src/kafka/broker/replication/replica.js';
-import type { Api } from '../../../src/kafka/protocol/api.js';
-import { produce } from '../../../src/kafka/protocol/schemas/records.js';
-import { ByteReader, ByteWriter } from '../../../src/kafka/protocol/bytes.js';
-import { NO_UUID, type Draft, type Fields } from '../../../src/kafka/protocol/fields.js';
-import { readHeader } from '../../../src/kafka/protocol/record-batch.js';
-import type { Operation } from '../../../src/metadata/model.js';
-import type { AlterIsr } from '../../../src/metadata/operations.js';
-import { stepsToImage } from '../../../src/metadata/watching/image-steps.js';
-import { ViewDraft } from '../../../src/metadata/watching/view-draft.js';
-import { ViewImage } from '../../../src/metadata/watching/view-image.js';
-import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
-import { contentOf } from './text-batch.js';
-import { createTester, type MetadataTester } from '../../metadata/metadata-tester.js';
-import { ExceptionGuard } from '../../../src/kafka/broker/connection/exception-guard.js';
-import { ControlledBroker } from '../../../src/kafka/broker/control/controlled-broker.js';
-import type { BrokerNotice } from '../../../src/kafka/broker/control/host-messages.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { AuthorizationConfig, Client } from '../../../src/kafka/broker/security/access-rules.ts';
+import type { Broker } from '../../../src/kafka/broker/broker.ts';
+import { flatten, unflatten } from '../../../src/kafka/broker/replication/flat-messages.ts';
+import type { PeerMessage } from '../../../src/kafka/broker/replication/peer-messages.ts';
+import { dispatch } from '../../../src/kafka/broker/connection/dispatch.ts';
+import type { StoreResult } from '../../../src/metadata/store/broker-calls.ts';
+import type { Replica } from '../../../src/kafka/broker/replication/replica.ts';
+import type { Api } from '../../../src/kafka/protocol/api.ts';
+import { produce } from '../../../src/kafka/protocol/schemas/records.ts';
+import { ByteReader, ByteWriter } from '../../../src/kafka/protocol/bytes.ts';
+import { NO_UUID, type Draft, type Fields } from '../../../src/kafka/protocol/fields.ts';
+import { readHeader } from '../../../src/kafka/protocol/record-batch.ts';
+import type { Operation } from '../../../src/metadata/model.ts';
+import type { AlterIsr } from '../../../src/metadata/operations.ts';
+import { stepsToImage } from '../../../src/metadata/watching/image-steps.ts';
+import { ViewDraft } from '../../../src/metadata/watching/view-draft.ts';
+import { ViewImage } from '../../../src/metadata/watching/view-image.ts';
+import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.ts';
+import { contentOf } from './text-batch.ts';
+import { createTester, type MetadataTester } from '../../metadata/metadata-tester.ts';
+import { ExceptionGuard } from '../../../src/kafka/broker/connection/exception-guard.ts';
+import { ControlledBroker } from '../../../src/kafka/broker/control/controlled-broker.ts';
+import type { BrokerNotice } from '../../../src/kafka/broker/control/host-messages.ts';
 
 const TICK_MS = 500;
 const MAX_STEPS = 100_000;

@@ -1,15 +1,15 @@
 /** The record of each connection, and its views, on a broker without threads. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ServedConnection } from '../../../src/kafka/broker/connection/served-connection.js';
-import { NOTHING_CLEARED } from '../../../src/kafka/broker/shortcuts/cleared-offsets.js';
-import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
-import { writeRequest } from '../../../src/kafka/protocol/frames.js';
-import { batchOf } from '../../../src/kafka/protocol/records.js';
-import { offsetCommit } from '../../../src/kafka/protocol/schemas/groups.js';
-import { fetch, produce } from '../../../src/kafka/protocol/schemas/records.js';
-import { BrokerNetwork } from './broker-network.js';
-import { transportOf } from './connection/fake-socket.js';
+import { ServedConnection } from '../../../src/kafka/broker/connection/served-connection.ts';
+import { NOTHING_CLEARED } from '../../../src/kafka/broker/shortcuts/cleared-offsets.ts';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.ts';
+import { writeRequest } from '../../../src/kafka/protocol/frames.ts';
+import { batchOf } from '../../../src/kafka/protocol/records.ts';
+import { offsetCommit } from '../../../src/kafka/protocol/schemas/groups.ts';
+import { fetch, produce } from '../../../src/kafka/protocol/schemas/records.ts';
+import { BrokerNetwork } from './broker-network.ts';
+import { transportOf } from './connection/fake-socket.ts';
 
 const test = suite('the record of connections');
 

@@ -1,12 +1,12 @@
 /** What brokers do for a request, in counts that no machine changes. A higher count shows in the benchmark. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { dispatch } from '../../../src/kafka/broker/connection/dispatch.js';
-import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
-import { makeBatch } from '../../../src/kafka/protocol/records.js';
-import { joinGroup } from '../../../src/kafka/protocol/schemas/groups.js';
-import { fetch } from '../../../src/kafka/protocol/schemas/records.js';
-import { BrokerNetwork } from './broker-network.js';
+import { dispatch } from '../../../src/kafka/broker/connection/dispatch.ts';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.ts';
+import { makeBatch } from '../../../src/kafka/protocol/records.ts';
+import { joinGroup } from '../../../src/kafka/protocol/schemas/groups.ts';
+import { fetch } from '../../../src/kafka/protocol/schemas/records.ts';
+import { BrokerNetwork } from './broker-network.ts';
 
 const test = suite('costs of brokers');
 const MESSAGES = 20;

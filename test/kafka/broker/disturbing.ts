@@ -1,10 +1,10 @@
 /** Sends requests to a broker without threads through its faults. */
-import { dispatch, type Respond } from '../../../src/kafka/broker/connection/dispatch.js';
-import { DisturbedClients } from '../../../src/kafka/broker/faults/disturbance.js';
-import type { Broker } from '../../../src/kafka/broker/broker.js';
-import type { RequestFault } from '../../../src/cluster/kafka/faults/disturbed-requests.js';
-import { readFault } from '../../../src/cluster/kafka/faults/request-faults.js';
-import type { Request } from '../../../src/kafka/protocol/frames.js';
+import { dispatch, type Respond } from '../../../src/kafka/broker/connection/dispatch.ts';
+import { DisturbedClients } from '../../../src/kafka/broker/faults/disturbance.ts';
+import type { Broker } from '../../../src/kafka/broker/broker.ts';
+import type { RequestFault } from '../../../src/cluster/kafka/faults/disturbed-requests.ts';
+import { readFault } from '../../../src/cluster/kafka/faults/request-faults.ts';
+import type { Request } from '../../../src/kafka/protocol/frames.ts';
 
 export function createDisturbing(broker: Broker) {
   const clients = new DisturbedClients(broker, () => undefined);

@@ -1,7 +1,7 @@
 /** The memory of deleted topics' first leader epochs is bounded. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FirstEpochs, MAX_REMEMBERED_TOPICS } from '../../../src/kafka/broker/first-epochs.js';
+import { FirstEpochs, MAX_REMEMBERED_TOPICS } from '../../../src/kafka/broker/first-epochs.ts';
 
 const test = suite('first epochs');
 

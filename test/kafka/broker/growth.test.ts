@@ -4,12 +4,12 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { PartitionLog } from '../../../src/kafka/broker/log/partition-log.js';
-import { expire } from '../../../src/kafka/broker/log/retention.js';
-import { markerBatch, placeBatch } from '../../../src/kafka/protocol/record-batch.js';
-import { batchOf, makeBatch } from '../../../src/kafka/protocol/records.js';
-import { createSharedDisk, createSharedMemory } from '../../../src/consensus/storage/shared-disk.js';
-import { assertGrowth } from '../../support/runtime/work.js';
+import { PartitionLog } from '../../../src/kafka/broker/log/partition-log.ts';
+import { expire } from '../../../src/kafka/broker/log/retention.ts';
+import { markerBatch, placeBatch } from '../../../src/kafka/protocol/record-batch.ts';
+import { batchOf, makeBatch } from '../../../src/kafka/protocol/records.ts';
+import { createSharedDisk, createSharedMemory } from '../../../src/consensus/storage/shared-disk.ts';
+import { assertGrowth } from '../../support/runtime/work.ts';
 
 const test = suite('growth of logs');
 const SETTINGS = { segmentBytes: 1_000_000, segmentMs: 1_000, retentionMs: -1, retentionBytes: 0 };

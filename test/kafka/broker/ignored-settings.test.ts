@@ -1,12 +1,12 @@
 /** The settings of Kafka that have no effect here: each is either not needed, or a warning says what differs. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { groupSetting } from '../../../src/kafka/broker/settings/group-settings.js';
-import { settingsWith } from '../../../src/kafka/broker/settings/catalog.js';
-import { isIgnoredSetting } from '../../../src/kafka/broker/settings/ignored-settings.js';
-import { EffectiveSettings } from '../../../src/kafka/broker/settings/effective-settings.js';
-import { brokerOptions } from '../../../src/cluster/kafka/options/broker-options.js';
-import type { ViewImage } from '../../../src/metadata/watching/view-image.js';
+import { groupSetting } from '../../../src/kafka/broker/settings/group-settings.ts';
+import { settingsWith } from '../../../src/kafka/broker/settings/catalog.ts';
+import { isIgnoredSetting } from '../../../src/kafka/broker/settings/ignored-settings.ts';
+import { EffectiveSettings } from '../../../src/kafka/broker/settings/effective-settings.ts';
+import { brokerOptions } from '../../../src/cluster/kafka/options/broker-options.ts';
+import type { ViewImage } from '../../../src/metadata/watching/view-image.ts';
 
 const test = suite('ignored settings');
 

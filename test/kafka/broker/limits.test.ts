@@ -1,12 +1,12 @@
 /** Limits for the bytes that clients write and read, and for those that are copied while a partition moves. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClientQuotas, resourceOf } from '../../../src/kafka/broker/client-quotas.js';
-import { makeBatch } from '../../../src/kafka/protocol/records.js';
-import { describeConfigs } from '../../../src/kafka/protocol/schemas/administration.js';
-import { ViewDraft } from '../../../src/metadata/watching/view-draft.js';
-import { ViewImage } from '../../../src/metadata/watching/view-image.js';
-import { BrokerNetwork } from './broker-network.js';
+import { ClientQuotas, resourceOf } from '../../../src/kafka/broker/client-quotas.ts';
+import { makeBatch } from '../../../src/kafka/protocol/records.ts';
+import { describeConfigs } from '../../../src/kafka/protocol/schemas/administration.ts';
+import { ViewDraft } from '../../../src/metadata/watching/view-draft.ts';
+import { ViewImage } from '../../../src/metadata/watching/view-image.ts';
+import { BrokerNetwork } from './broker-network.ts';
 
 const test = suite('limits');
 

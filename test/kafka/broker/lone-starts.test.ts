@@ -1,10 +1,10 @@
 /** The advice about a group that an eager broker has begun with one member, on a clock that the test moves. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LoneStarts } from '../../../src/kafka/broker/clients/lone-starts.js';
-import type { Request } from '../../../src/kafka/protocol/frames.js';
-import { joinGroup, leaveGroup } from '../../support/kafka/kafka-client.js';
-import { BrokerNetwork } from './broker-network.js';
+import { LoneStarts } from '../../../src/kafka/broker/clients/lone-starts.ts';
+import type { Request } from '../../../src/kafka/protocol/frames.ts';
+import { joinGroup, leaveGroup } from '../../support/kafka/kafka-client.ts';
+import { BrokerNetwork } from './broker-network.ts';
 
 const test = suite('lone starts');
 

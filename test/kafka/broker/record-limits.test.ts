@@ -1,9 +1,9 @@
 /** Records that have reached their limit say so. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { MAX_UNTAKEN_REQUESTS, type ClientRequest } from '../../../src/kafka/broker/faults/recorded-requests.js';
-import { Findings } from '../../../src/kafka/broker/findings/findings.js';
-import { ClientDisturbances } from '../../../src/cluster/kafka/faults/client-disturbances.js';
+import { MAX_UNTAKEN_REQUESTS, type ClientRequest } from '../../../src/kafka/broker/faults/recorded-requests.ts';
+import { Findings } from '../../../src/kafka/broker/findings/findings.ts';
+import { ClientDisturbances } from '../../../src/cluster/kafka/faults/client-disturbances.ts';
 
 const test = suite('limits of records');
 

@@ -1,13 +1,13 @@
 /** What brokers add to streams groups: the internal topics, and the ways in which tests meet such a group. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
-import { streamsGroupHeartbeat } from '../../../src/kafka/protocol/schemas/streams-groups.js';
-import { Status } from '../../../src/metadata/groups/streams/model.js';
-import type { Cluster } from '../../../src/index.js';
-import { codeOf, withSharedCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import { ask, ErrorCode, offsetCommit } from '../../support/kafka/kafka-client.js';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.ts';
+import { streamsGroupHeartbeat } from '../../../src/kafka/protocol/schemas/streams-groups.ts';
+import { Status } from '../../../src/metadata/groups/streams/model.ts';
+import type { Cluster } from '../../../src/index.ts';
+import { codeOf, withSharedCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import { ask, ErrorCode, offsetCommit } from '../../support/kafka/kafka-client.ts';
 
 const test = suite('brokers: streams groups');
 const OPTIONS = { nodes: 1, brokers: { count: 1, strict: false } };

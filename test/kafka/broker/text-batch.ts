@@ -1,5 +1,5 @@
 /** Reads batches that `makeBatch` creates from a text. A log never reads records, so a text can replace them. */
-import { HEADER_BYTES } from '../../../src/kafka/protocol/record-batch.js';
+import { HEADER_BYTES } from '../../../src/kafka/protocol/record-batch.ts';
 
 const decoder = new TextDecoder();
 

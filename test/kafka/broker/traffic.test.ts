@@ -1,11 +1,11 @@
 /** A broker's counts of its clients' messages: totals, and a rate that needs no timer. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { findLogEnd } from '../../../src/kafka/broker/apis/list-offsets.js';
-import { Flow } from '../../../src/kafka/broker/traffic.js';
-import { makeBatch } from '../../../src/kafka/protocol/records.js';
-import { BrokerNetwork } from './broker-network.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { findLogEnd } from '../../../src/kafka/broker/apis/list-offsets.ts';
+import { Flow } from '../../../src/kafka/broker/traffic.ts';
+import { makeBatch } from '../../../src/kafka/protocol/records.ts';
+import { BrokerNetwork } from './broker-network.ts';
 
 const test = suite('traffic of a broker');
 

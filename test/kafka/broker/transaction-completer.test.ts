@@ -1,9 +1,9 @@
 /** When a broker aborts a transaction whose timeout has passed before the broker took it over. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Deadlines } from '../../../src/kafka/broker/deadlines.js';
-import { TransactionCompleter } from '../../../src/kafka/broker/transaction-completer.js';
-import { ViewImage } from '../../../src/metadata/watching/view-image.js';
+import { Deadlines } from '../../../src/kafka/broker/deadlines.ts';
+import { TransactionCompleter } from '../../../src/kafka/broker/transaction-completer.ts';
+import { ViewImage } from '../../../src/metadata/watching/view-image.ts';
 
 const test = suite('the transaction completer');
 

@@ -8,12 +8,12 @@ import { fileURLToPath } from 'node:url';
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { findProgram } from '../../../bench/peers/availability.js';
-import { attempt } from '../../../src/base/errors/attempt.js';
-import { optionsOf, readJaas, writeJaas } from '../../../src/kafka/client/jaas-config.js';
-import { runProgram } from '../../support/project/installed-package.js';
-import { repositoryRoot } from '../../support/project/repository.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
+import { findProgram } from '../../../bench/peers/availability.ts';
+import { attempt } from '../../../src/base/errors/attempt.ts';
+import { optionsOf, readJaas, writeJaas } from '../../../src/kafka/client/jaas-config.ts';
+import { runProgram } from '../../support/project/installed-package.ts';
+import { repositoryRoot } from '../../support/project/repository.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
 
 const test = suite('JAAS');
 

@@ -1,9 +1,9 @@
 /** What the client knows about a write that has failed. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { KafkaClient } from '../../../src/kafka/client/client.js';
-import { createWriter } from '../../../src/kafka/client/writing.js';
-import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
+import type { KafkaClient } from '../../../src/kafka/client/client.ts';
+import { createWriter } from '../../../src/kafka/client/writing.ts';
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.ts';
 
 const test = suite('writing');
 

@@ -1,8 +1,8 @@
 /** Where the copy of a compacted topic ended, after either cluster has removed outdated messages. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ReadMessage } from '../../../src/kafka/client/reading.js';
-import { findLastCopied } from '../../../src/kafka/migration/compacted.js';
+import type { ReadMessage } from '../../../src/kafka/client/reading.ts';
+import { findLastCopied } from '../../../src/kafka/migration/compacted.ts';
 
 const test = suite('the end of the copy of a compacted topic');
 

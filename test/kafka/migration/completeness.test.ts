@@ -4,16 +4,16 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../src/index.js';
-import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
-import { batchOf } from '../../../src/kafka/protocol/records.js';
-import { describeConfigs } from '../../../src/kafka/protocol/schemas/administration.js';
-import { initProducerId, produce } from '../../../src/kafka/protocol/schemas/records.js';
-import { topicConfigOf } from '../../../src/metadata/settings/kafka-settings.js';
-import { withCluster } from '../../support/clusters.js';
-import { runCommand } from '../../support/cli/command.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { ask } from '../../support/kafka/kafka-client.js';
+import type { Cluster } from '../../../src/index.ts';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.ts';
+import { batchOf } from '../../../src/kafka/protocol/records.ts';
+import { describeConfigs } from '../../../src/kafka/protocol/schemas/administration.ts';
+import { initProducerId, produce } from '../../../src/kafka/protocol/schemas/records.ts';
+import { topicConfigOf } from '../../../src/metadata/settings/kafka-settings.ts';
+import { withCluster } from '../../support/clusters.ts';
+import { runCommand } from '../../support/cli/command.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { ask } from '../../support/kafka/kafka-client.ts';
 
 const test = suite('completeness of a migration');
 

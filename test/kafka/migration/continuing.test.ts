@@ -1,14 +1,14 @@
 /** Where a repeated run continues if the source has removed messages since they were copied. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../src/index.js';
-import { KafkaClient } from '../../../src/kafka/client/client.js';
-import { Network } from '../../../src/kafka/client/network.js';
-import { createProducer, createWriter } from '../../../src/kafka/client/writing.js';
-import { findRemaining } from '../../../src/kafka/migration/continuing.js';
-import { deleteRecords } from '../../../src/kafka/protocol/schemas/records.js';
-import { withCluster } from '../../support/clusters.js';
-import { ask } from '../../support/kafka/kafka-client.js';
+import type { Cluster } from '../../../src/index.ts';
+import { KafkaClient } from '../../../src/kafka/client/client.ts';
+import { Network } from '../../../src/kafka/client/network.ts';
+import { createProducer, createWriter } from '../../../src/kafka/client/writing.ts';
+import { findRemaining } from '../../../src/kafka/migration/continuing.ts';
+import { deleteRecords } from '../../../src/kafka/protocol/schemas/records.ts';
+import { withCluster } from '../../support/clusters.ts';
+import { ask } from '../../support/kafka/kafka-client.ts';
 
 const test = suite('continuing a migration');
 const PLACE = { topic: 'orders', partition: 0 };

@@ -4,11 +4,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { APIS } from '../../../src/kafka/broker/apis/handlers.js';
-import { ByteReader, ByteWriter } from '../../../src/kafka/protocol/bytes.js';
-import type { Fields } from '../../../src/kafka/protocol/fields.js';
-import { readRecorded, type Values } from './recorded.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { APIS } from '../../../src/kafka/broker/apis/handlers.ts';
+import { ByteReader, ByteWriter } from '../../../src/kafka/protocol/bytes.ts';
+import type { Fields } from '../../../src/kafka/protocol/fields.ts';
+import { readRecorded, type Values } from './recorded.ts';
 
 const test = suite('kafka codec');
 

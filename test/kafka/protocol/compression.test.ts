@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { CODECS, decompress } from '../../../src/kafka/protocol/compression.js';
-import { HEADER_BYTES, readHeader } from '../../../src/kafka/protocol/record-batch.js';
-import { xxhash32 } from '../../../src/kafka/protocol/xxhash32.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { CODECS, decompress } from '../../../src/kafka/protocol/compression.ts';
+import { HEADER_BYTES, readHeader } from '../../../src/kafka/protocol/record-batch.ts';
+import { xxhash32 } from '../../../src/kafka/protocol/xxhash32.ts';
 
 const test = suite('compression');
 

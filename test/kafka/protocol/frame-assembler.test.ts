@@ -1,8 +1,8 @@
 /** Frames are found in whatever pieces they arrive, and their memory may be used again. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FrameAssembler } from '../../../src/kafka/protocol/frame-assembler.js';
-import { createRandom, drawInteger } from '../../../src/base/random/random.js';
+import { FrameAssembler } from '../../../src/kafka/protocol/frame-assembler.ts';
+import { createRandom, drawInteger } from '../../../src/base/random/random.ts';
 
 const test = suite('frame assembler');
 

@@ -4,16 +4,16 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { APIS } from '../../../src/kafka/broker/apis/handlers.js';
-import { KafkaClient } from '../../../src/kafka/client/client.js';
-import { collectMessages, type Selection } from '../../../src/kafka/client/collecting.js';
-import type { RequestOf } from '../../../src/kafka/protocol/api.js';
-import { readRequest, writeResponse, type Request } from '../../../src/kafka/protocol/frames.js';
-import { placeBatch } from '../../../src/kafka/protocol/record-batch.js';
-import { batchOf } from '../../../src/kafka/protocol/records.js';
-import type { fetch, listOffsets } from '../../../src/kafka/protocol/schemas/records.js';
-import { findTimeIn } from '../../../src/kafka/protocol/stored-records.js';
-import { assertGrowth } from '../../support/runtime/work.js';
+import { APIS } from '../../../src/kafka/broker/apis/handlers.ts';
+import { KafkaClient } from '../../../src/kafka/client/client.ts';
+import { collectMessages, type Selection } from '../../../src/kafka/client/collecting.ts';
+import type { RequestOf } from '../../../src/kafka/protocol/api.ts';
+import { readRequest, writeResponse, type Request } from '../../../src/kafka/protocol/frames.ts';
+import { placeBatch } from '../../../src/kafka/protocol/record-batch.ts';
+import { batchOf } from '../../../src/kafka/protocol/records.ts';
+import type { fetch, listOffsets } from '../../../src/kafka/protocol/schemas/records.ts';
+import { findTimeIn } from '../../../src/kafka/protocol/stored-records.ts';
+import { assertGrowth } from '../../support/runtime/work.ts';
 
 const test = suite('the cost of reading');
 

@@ -1,16 +1,16 @@
 /** What a broker checks of a batch, and what it writes into one. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { crc32c } from '../../../src/kafka/protocol/crc32c.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { crc32c } from '../../../src/kafka/protocol/crc32c.ts';
 import {
   problemOf,
   hasRightChecksum,
   placeBatch,
   readHeader,
   stampBatch,
-} from '../../../src/kafka/protocol/record-batch.js';
-import { makeBatch } from '../../../src/kafka/protocol/records.js';
+} from '../../../src/kafka/protocol/record-batch.ts';
+import { makeBatch } from '../../../src/kafka/protocol/records.ts';
 
 const test = suite('record batch');
 

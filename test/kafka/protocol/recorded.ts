@@ -1,8 +1,8 @@
 /** The messages of `messages.txt`, as Apache Kafka's client encodes them. */
-import { must } from '../../../src/base/errors/assert.js';
-import { APIS } from '../../../src/kafka/broker/apis/handlers.js';
-import { txnOffsetCommit } from '../../../src/kafka/protocol/schemas/transactions.js';
-import { readProjectFile } from '../../support/project/repository.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { APIS } from '../../../src/kafka/broker/apis/handlers.ts';
+import { txnOffsetCommit } from '../../../src/kafka/protocol/schemas/transactions.ts';
+import { readProjectFile } from '../../support/project/repository.ts';
 
 export type Values = Readonly<Record<string, unknown>>;
 

@@ -2,16 +2,16 @@
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { HEADER_BYTES, hasRightChecksum, readHeader, stampBatch } from '../../../src/kafka/protocol/record-batch.js';
-import { batchOf, makeBatch } from '../../../src/kafka/protocol/records.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { HEADER_BYTES, hasRightChecksum, readHeader, stampBatch } from '../../../src/kafka/protocol/record-batch.ts';
+import { batchOf, makeBatch } from '../../../src/kafka/protocol/records.ts';
 import {
   findTimeIn,
   findUnkeyed,
   keepRecords,
   readStoredRecords,
   type StoredRecord,
-} from '../../../src/kafka/protocol/stored-records.js';
+} from '../../../src/kafka/protocol/stored-records.ts';
 
 const test = suite('stored records');
 const textOf = (bytes: Uint8Array | null): string | null => (bytes === null ? null : Buffer.from(bytes).toString());

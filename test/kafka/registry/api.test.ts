@@ -1,8 +1,8 @@
 /** The registry's API on its pure core: responses, error codes, and the records that rebuild the same state. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Fields } from '../../../src/kafka/registry/records.js';
-import { Api, optional, record } from './pure-api.js';
+import type { Fields } from '../../../src/kafka/registry/records.ts';
+import { Api, optional, record } from './pure-api.ts';
 
 const test = suite('the API of the registry');
 

@@ -1,10 +1,10 @@
 /** Which Avro texts are read, how they are stored, and which count as the same. The expected texts are Confluent's. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseAvro } from '../../../src/kafka/registry/formats/avro/parse.js';
-import type { ParsedSchema } from '../../../src/kafka/registry/formats/format.js';
-import { validationErrorOf, sourceOf } from './format-checks.js';
-import { Api } from './pure-api.js';
+import { parseAvro } from '../../../src/kafka/registry/formats/avro/parse.ts';
+import type { ParsedSchema } from '../../../src/kafka/registry/formats/format.ts';
+import { validationErrorOf, sourceOf } from './format-checks.ts';
+import { Api } from './pure-api.ts';
 
 const test = suite('Avro texts');
 const textOf = (schema: unknown): string => (typeof schema === 'string' ? schema : JSON.stringify(schema));

@@ -2,10 +2,10 @@
 import avsc from 'avsc';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { decodedJson, parseJson } from '../../../src/base/text/exact-json.js';
-import { parseAvro } from '../../../src/kafka/registry/formats/avro/parse.js';
-import { InvalidData, type ParsedSchema } from '../../../src/kafka/registry/formats/format.js';
-import { validationErrorOf } from './format-checks.js';
+import { decodedJson, parseJson } from '../../../src/base/text/exact-json.ts';
+import { parseAvro } from '../../../src/kafka/registry/formats/avro/parse.ts';
+import { InvalidData, type ParsedSchema } from '../../../src/kafka/registry/formats/format.ts';
+import { validationErrorOf } from './format-checks.ts';
 
 const parse = (schema: unknown): ParsedSchema =>
   parseAvro({

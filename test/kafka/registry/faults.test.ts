@@ -4,11 +4,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster, RegistryFault } from '../../../src/index.js';
-import { mainFile, runCommand } from '../../support/cli/command.js';
-import { codeOf, withCluster, withSharedCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import { askRegistry, register } from '../../support/registry/registry.js';
+import type { Cluster, RegistryFault } from '../../../src/index.ts';
+import { mainFile, runCommand } from '../../support/cli/command.ts';
+import { codeOf, withCluster, withSharedCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import { askRegistry, register } from '../../support/registry/registry.ts';
 
 const test = suite('faults of the schema registry');
 

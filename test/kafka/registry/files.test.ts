@@ -1,7 +1,7 @@
 /** Which files of a folder are schemas, with which subjects and references, and in which order. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { planFiles } from '../../../src/kafka/registry/files/plan.js';
+import { planFiles } from '../../../src/kafka/registry/files/plan.ts';
 
 const test = suite('schema files');
 

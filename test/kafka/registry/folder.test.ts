@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { loadFolder, readFolder } from '../../../src/kafka/registry/files/folder.js';
-import { startTestCluster, withCluster } from '../../support/clusters.js';
-import { askRegistry, register } from '../../support/registry/registry.js';
-import { folderOf, note, price, PROJECT, record, SUBJECTS } from '../../support/registry/schema-project.js';
+import { loadFolder, readFolder } from '../../../src/kafka/registry/files/folder.ts';
+import { startTestCluster, withCluster } from '../../support/clusters.ts';
+import { askRegistry, register } from '../../support/registry/registry.ts';
+import { folderOf, note, price, PROJECT, record, SUBJECTS } from '../../support/registry/schema-project.ts';
 
 const test = suite('a folder of schemas');
 

@@ -1,6 +1,6 @@
 /** What the tests of the formats share. */
 import * as assert from 'uvu/assert';
-import { InvalidSchema, type ParsedSchema, type SchemaSource } from '../../../src/kafka/registry/formats/format.js';
+import { InvalidSchema, type ParsedSchema, type SchemaSource } from '../../../src/kafka/registry/formats/format.ts';
 
 export function sourceOf(schema: string, references: Readonly<Record<string, string>> = {}): SchemaSource {
   return { schema, references: Object.keys(references), resolved: new Map(Object.entries(references)) };

@@ -5,9 +5,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Undecidable, type ParsedSchema } from '../../../src/kafka/registry/formats/format.js';
-import { parseJsonSchema } from '../../../src/kafka/registry/formats/json/parse.js';
-import { assertRefused, sourceOf } from './format-checks.js';
+import { Undecidable, type ParsedSchema } from '../../../src/kafka/registry/formats/format.ts';
+import { parseJsonSchema } from '../../../src/kafka/registry/formats/json/parse.ts';
+import { assertRefused, sourceOf } from './format-checks.ts';
 
 const test = suite('JSON Schema compatibility');
 const STRING = { type: 'string' };

@@ -1,9 +1,9 @@
 /** JSON Schemas: their texts, their references, and the messages that are written with them. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { InvalidData, type ParsedSchema } from '../../../src/kafka/registry/formats/format.js';
-import { parseJsonSchema } from '../../../src/kafka/registry/formats/json/parse.js';
-import { assertRefused, validationErrorOf, sourceOf } from './format-checks.js';
+import { InvalidData, type ParsedSchema } from '../../../src/kafka/registry/formats/format.ts';
+import { parseJsonSchema } from '../../../src/kafka/registry/formats/json/parse.ts';
+import { assertRefused, validationErrorOf, sourceOf } from './format-checks.ts';
 
 const test = suite('JSON Schemas');
 const DRAFT_4 = { $schema: 'http://json-schema.org/draft-04/schema#' };

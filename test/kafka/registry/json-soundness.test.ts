@@ -9,9 +9,9 @@ import { Validator, type Schema } from '@cfworker/json-schema';
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { compile } from '../../../src/kafka/registry/formats/json/compile.js';
-import { isIncluded } from '../../../src/kafka/registry/formats/json/inclusion.js';
-import type { Rule } from '../../../src/kafka/registry/formats/json/rule.js';
+import { compile } from '../../../src/kafka/registry/formats/json/compile.ts';
+import { isIncluded } from '../../../src/kafka/registry/formats/json/inclusion.ts';
+import type { Rule } from '../../../src/kafka/registry/formats/json/rule.ts';
 
 const test = suite('JSON Schema soundness');
 const PAIRS = 1_500;

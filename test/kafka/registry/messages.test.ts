@@ -4,15 +4,15 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packageVersion } from '../../../src/base/versions/package-version.js';
-import { connectKafka, type Cluster } from '../../../src/index.js';
-import type { ServedMessage } from '../../../src/service/results/served-messages.js';
-import { startTestCluster, withCluster } from '../../support/clusters.js';
-import { mainFile, printed, runCommand } from '../../support/cli/command.js';
-import { runProgram } from '../../support/project/installed-package.js';
-import { askRegistry, register } from '../../support/registry/registry.js';
-import { ask, codeIn, withService } from '../../support/service/service.js';
-import { isInFull } from '../../support/in-full.js';
+import { packageVersion } from '../../../src/base/versions/package-version.ts';
+import { connectKafka, type Cluster } from '../../../src/index.ts';
+import type { ServedMessage } from '../../../src/service/results/served-messages.ts';
+import { startTestCluster, withCluster } from '../../support/clusters.ts';
+import { mainFile, printed, runCommand } from '../../support/cli/command.ts';
+import { runProgram } from '../../support/project/installed-package.ts';
+import { askRegistry, register } from '../../support/registry/registry.ts';
+import { ask, codeIn, withService } from '../../support/service/service.ts';
+import { isInFull } from '../../support/in-full.ts';
 
 const MONEY = { type: 'record', name: 'Money', fields: [{ name: 'cents', type: 'long' }] };
 const ORDER = {

@@ -1,9 +1,9 @@
 /** Which changes of a Protobuf file are compatible. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseProtobuf } from '../../../src/kafka/registry/formats/protobuf/parse.js';
-import { repeat, sourceOf } from './format-checks.js';
-import { SHOP } from './protobuf-samples.js';
+import { parseProtobuf } from '../../../src/kafka/registry/formats/protobuf/parse.ts';
+import { repeat, sourceOf } from './format-checks.ts';
+import { SHOP } from './protobuf-samples.ts';
 
 const test = suite('Protobuf compatibility');
 const file = (text: string): string => `syntax = "proto3"; ${text}`;

@@ -1,10 +1,10 @@
 /** Which Protobuf files Confluent's registry takes, and how it stores them. The expectations are its responses. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ValidationError, ParsedSchema } from '../../../src/kafka/registry/formats/format.js';
-import { parseProtobuf } from '../../../src/kafka/registry/formats/protobuf/parse.js';
-import { repeat, sourceOf } from './format-checks.js';
-import { EDITION, SHOP } from './protobuf-samples.js';
+import type { ValidationError, ParsedSchema } from '../../../src/kafka/registry/formats/format.ts';
+import { parseProtobuf } from '../../../src/kafka/registry/formats/protobuf/parse.ts';
+import { repeat, sourceOf } from './format-checks.ts';
+import { EDITION, SHOP } from './protobuf-samples.ts';
 
 const test = suite('Protobuf as in Confluent');
 const parse = (text: string, files?: Record<string, string>): ParsedSchema => parseProtobuf(sourceOf(text, files));

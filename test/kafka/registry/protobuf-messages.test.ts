@@ -2,10 +2,10 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { InvalidData, type ParsedSchema } from '../../../src/kafka/registry/formats/format.js';
-import { parseProtobuf } from '../../../src/kafka/registry/formats/protobuf/parse.js';
-import { assertRefused, repeat, sourceOf } from './format-checks.js';
-import { EDITION, OLD, SHOP } from './protobuf-samples.js';
+import { InvalidData, type ParsedSchema } from '../../../src/kafka/registry/formats/format.ts';
+import { parseProtobuf } from '../../../src/kafka/registry/formats/protobuf/parse.ts';
+import { assertRefused, repeat, sourceOf } from './format-checks.ts';
+import { EDITION, OLD, SHOP } from './protobuf-samples.ts';
 
 const test = suite('Protobuf messages');
 const parse = (text: string): ParsedSchema => parseProtobuf(sourceOf(text));

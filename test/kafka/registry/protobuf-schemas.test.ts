@@ -1,11 +1,11 @@
 /** Protobuf schemas as text and as descriptors: their forms, their imports, and what is refused. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { InvalidSchema, type ParsedSchema } from '../../../src/kafka/registry/formats/format.js';
-import { decodeDescriptor, encodeDescriptor } from '../../../src/kafka/registry/formats/protobuf/descriptor.js';
-import { parseProtobuf } from '../../../src/kafka/registry/formats/protobuf/parse.js';
-import { assertRefused, repeat, sourceOf } from './format-checks.js';
-import { EDITION, OLD, SHOP } from './protobuf-samples.js';
+import { InvalidSchema, type ParsedSchema } from '../../../src/kafka/registry/formats/format.ts';
+import { decodeDescriptor, encodeDescriptor } from '../../../src/kafka/registry/formats/protobuf/descriptor.ts';
+import { parseProtobuf } from '../../../src/kafka/registry/formats/protobuf/parse.ts';
+import { assertRefused, repeat, sourceOf } from './format-checks.ts';
+import { EDITION, OLD, SHOP } from './protobuf-samples.ts';
 
 const test = suite('Protobuf schemas');
 const PROTO3 = 'syntax = "proto3";';

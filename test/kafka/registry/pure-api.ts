@@ -1,9 +1,9 @@
 /** The registry's pure core, called like its API. */
-import type { RegistryContext } from '../../../src/kafka/registry/call.js';
-import { RegistryError } from '../../../src/kafka/registry/errors.js';
-import { readRecord, writeRecord, type Fields } from '../../../src/kafka/registry/records.js';
-import { decide } from '../../../src/kafka/registry/routes.js';
-import { RegistryState } from '../../../src/kafka/registry/state.js';
+import type { RegistryContext } from '../../../src/kafka/registry/call.ts';
+import { RegistryError } from '../../../src/kafka/registry/errors.ts';
+import { readRecord, writeRecord, type Fields } from '../../../src/kafka/registry/records.ts';
+import { decide } from '../../../src/kafka/registry/routes.ts';
+import { RegistryState } from '../../../src/kafka/registry/state.ts';
 
 const bytesOf = (text: string | null): Buffer | null => (text === null ? null : Buffer.from(text));
 

@@ -1,7 +1,7 @@
 /** Contexts, aliases, settings and `strict`, on the registry's pure core. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Api, optional, record } from './pure-api.js';
+import { Api, optional, record } from './pure-api.ts';
 
 const test = suite('contexts and settings of the registry');
 const named = (name: string, subject = name): object => ({ references: [{ name, subject, version: '1' }] });

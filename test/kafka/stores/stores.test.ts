@@ -9,12 +9,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readClientSecurity } from '../../../src/cli/input/client-properties.js';
-import { Connection, type TlsOptions } from '../../../src/kafka/client/connection.js';
-import { readKeystore, readTruststore } from '../../../src/kafka/client/stores/read-stores.js';
-import { UnreadableStore } from '../../../src/kafka/client/stores/store.js';
-import { withCluster } from '../../support/clusters.js';
-import { apiVersions } from '../../support/kafka/kafka-client.js';
+import { readClientSecurity } from '../../../src/cli/input/client-properties.ts';
+import { Connection, type TlsOptions } from '../../../src/kafka/client/connection.ts';
+import { readKeystore, readTruststore } from '../../../src/kafka/client/stores/read-stores.ts';
+import { UnreadableStore } from '../../../src/kafka/client/stores/store.ts';
+import { withCluster } from '../../support/clusters.ts';
+import { apiVersions } from '../../support/kafka/kafka-client.ts';
 
 const test = suite('keystores and truststores');
 const pathOf = (name: string): string =>

@@ -5,10 +5,10 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Fixture } from '../../../src/launchers/node/fixture.js';
-import { KafkaContainer, StartedKafkaContainer } from '../../../src/launchers/node/testcontainers.js';
-import { findFreePorts } from '../../../bench/peers/free-ports.js';
-import { isInFull } from '../../support/in-full.js';
+import { Fixture } from '../../../src/launchers/node/fixture.ts';
+import { KafkaContainer, StartedKafkaContainer } from '../../../src/launchers/node/testcontainers.ts';
+import { findFreePorts } from '../../../bench/peers/free-ports.ts';
+import { isInFull } from '../../support/in-full.ts';
 
 const test = suite('KafkaContainer');
 const refusalOf = (call: PromiseLike<unknown>): PromiseLike<string> => call.then(() => 'it was not refused', String);

@@ -6,9 +6,9 @@ import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { buildTypes, runProgram } from '../../support/project/installed-package.js';
-import { inRepository } from '../programs.js';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { buildTypes, runProgram } from '../../support/project/installed-package.ts';
+import { inRepository } from '../programs.ts';
 
 const test = suite('declarations of fixtures');
 const PROGRAM = `

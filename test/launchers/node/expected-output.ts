@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
-import { runProgram } from '../../support/project/installed-package.js';
-import { readProjectFile, repositoryRoot } from '../../support/project/repository.js';
+import { runProgram } from '../../support/project/installed-package.ts';
+import { readProjectFile, repositoryRoot } from '../../support/project/repository.ts';
 
 const source = readProjectFile('test/launchers/node/scenarios.cjs') ?? '';
 const waitLine = source.split('\n').findIndex((line) => line.endsWith('// the line of the wait')) + 1;

@@ -5,13 +5,13 @@
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { DrillReport } from '../../../src/index.js';
-import { mainFile, runCommand } from '../../support/cli/command.js';
-import { runProgram } from '../../support/project/installed-package.js';
-import { repositoryRoot } from '../../support/project/repository.js';
-import { inRepository } from '../programs.js';
-import { checkScenarios } from './expected-output.js';
-import { isInFull } from '../../support/in-full.js';
+import type { DrillReport } from '../../../src/index.ts';
+import { mainFile, runCommand } from '../../support/cli/command.ts';
+import { runProgram } from '../../support/project/installed-package.ts';
+import { repositoryRoot } from '../../support/project/repository.ts';
+import { inRepository } from '../programs.ts';
+import { checkScenarios } from './expected-output.ts';
+import { isInFull } from '../../support/in-full.ts';
 
 const test = suite("Node's launcher");
 const FOLDER = 'test/launchers/node';

@@ -2,8 +2,8 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { messageOf } from '../../../src/base/errors/errors.js';
-import { Fixture } from '../../../src/launchers/node/fixture.js';
+import { messageOf } from '../../../src/base/errors/errors.ts';
+import { Fixture } from '../../../src/launchers/node/fixture.ts';
 
 const test = suite("the library's forms in Node's launcher");
 const fixture = new Fixture({ brokers: 2, topics: ['orders:1:2'], schemaRegistry: true }, () => undefined);

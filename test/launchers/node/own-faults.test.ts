@@ -5,11 +5,11 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Fixture } from '../../../src/launchers/node/fixture.js';
-import type { StartingMachineCluster } from '../../../src/launchers/node/clusters/machine-cluster.js';
-import { serve } from '../../../src/service/serve.js';
-import { asOneTest, runAsTest, withTestStore, type StoreFixture } from '../../support/fixtures.js';
-import bank from '../../support/machines/bank-machine.js';
+import { Fixture } from '../../../src/launchers/node/fixture.ts';
+import type { StartingMachineCluster } from '../../../src/launchers/node/clusters/machine-cluster.ts';
+import { serve } from '../../../src/service/serve.ts';
+import { asOneTest, runAsTest, withTestStore, type StoreFixture } from '../../support/fixtures.ts';
+import bank from '../../support/machines/bank-machine.ts';
 
 const test = suite('what belongs to one test');
 

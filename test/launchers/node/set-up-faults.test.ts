@@ -4,11 +4,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../src/index.js';
-import { Fixture } from '../../../src/launchers/node/fixture.js';
-import { eachTestHook } from '../../../src/service/isolation/test-notes.js';
-import { runAsTest } from '../../support/fixtures.js';
-import { casesOf } from '../../support/in-full.js';
+import type { Cluster } from '../../../src/index.ts';
+import { Fixture } from '../../../src/launchers/node/fixture.ts';
+import { eachTestHook } from '../../../src/service/isolation/test-notes.ts';
+import { runAsTest } from '../../support/fixtures.ts';
+import { casesOf } from '../../support/in-full.ts';
 
 type Step = (cluster: Cluster) => unknown;
 

@@ -7,11 +7,11 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Fixture } from '../../../src/launchers/node/fixture.js';
-import { mainFile } from '../../support/cli/command.js';
-import { withDeadline } from '../../support/deadline.js';
-import { runProgram } from '../../support/project/installed-package.js';
-import { repositoryRoot } from '../../support/project/repository.js';
+import { Fixture } from '../../../src/launchers/node/fixture.ts';
+import { mainFile } from '../../support/cli/command.ts';
+import { withDeadline } from '../../support/deadline.ts';
+import { runProgram } from '../../support/project/installed-package.ts';
+import { repositoryRoot } from '../../support/project/repository.ts';
 
 const test = suite("Node's launcher among tools");
 const ROOT = fileURLToPath(repositoryRoot);

@@ -5,9 +5,9 @@
 import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../../src/index.js';
-import { testCluster } from '../../../src/launchers/node/uvu.js';
-import { inRepository } from '../programs.js';
+import { ClusterError } from '../../../src/index.ts';
+import { testCluster } from '../../../src/launchers/node/uvu.ts';
+import { inRepository } from '../programs.ts';
 
 const test = suite('conclave/uvu');
 

@@ -1,8 +1,8 @@
 /** The default timeout of a wait follows the time that its test has left. `scenarios.cjs` shows that in the runners. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { WaitLimit } from '../../../src/launchers/node/client/wait-limit.js';
-import { eventually } from '../../support/deadline.js';
+import { WaitLimit } from '../../../src/launchers/node/client/wait-limit.ts';
+import { eventually } from '../../support/deadline.ts';
 
 const test = suite('the limit of waits');
 

@@ -8,12 +8,12 @@ import { delimiter, join } from 'node:path';
 import ts from 'typescript';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { findBaseSetting } from '../../../src/kafka/broker/settings/catalog.js';
-import { KafkaContainer, StartedKafkaContainer } from '../../../src/launchers/node/testcontainers.js';
-import { installWithNpm, installWithPip } from '../../support/project/downloads.js';
-import { packed, runProgram } from '../../support/project/installed-package.js';
-import { findJars, type Artifact } from '../../support/kafka/kafka-jars.js';
-import { inRepository } from '../programs.js';
+import { findBaseSetting } from '../../../src/kafka/broker/settings/catalog.ts';
+import { KafkaContainer, StartedKafkaContainer } from '../../../src/launchers/node/testcontainers.ts';
+import { installWithNpm, installWithPip } from '../../support/project/downloads.ts';
+import { packed, runProgram } from '../../support/project/installed-package.ts';
+import { findJars, type Artifact } from '../../support/kafka/kafka-jars.ts';
+import { inRepository } from '../programs.ts';
 
 const test = suite('the drop-ins beside their originals');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-originals-'));

@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { runProgram } from '../../support/project/installed-package.js';
-import { ALIVE, TABLE, type Runner, type Scenario } from './table.js';
+import { runProgram } from '../../support/project/installed-package.ts';
+import { ALIVE, TABLE, type Runner, type Scenario } from './table.ts';
 
 /** Runs a program in a folder, with the journal. Tests fail on purpose, so its exit code does not count. */
 export type Run = (folder: string, command: readonly string[]) => Promise<void>;

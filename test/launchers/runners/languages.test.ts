@@ -6,11 +6,11 @@ import { cpSync, symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { mainFile } from '../../support/cli/command.js';
-import { installWithPip, lacks } from '../../support/project/downloads.js';
-import { packed, runProgram } from '../../support/project/installed-package.js';
-import { inRepository } from '../programs.js';
-import { checkColumn } from './column.js';
+import { mainFile } from '../../support/cli/command.ts';
+import { installWithPip, lacks } from '../../support/project/downloads.ts';
+import { packed, runProgram } from '../../support/project/installed-package.ts';
+import { inRepository } from '../programs.ts';
+import { checkColumn } from './column.ts';
 
 const test = suite('the table of scenarios in other languages');
 

@@ -4,8 +4,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { CALENDAR_MS, ControllerTester, SESSION_MS } from './controller-tester.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { CALENDAR_MS, ControllerTester, SESSION_MS } from './controller-tester.ts';
 
 const test = suite('controller: broker sessions');
 

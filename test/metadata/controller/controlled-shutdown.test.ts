@@ -4,8 +4,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { ControllerTester, SESSION_MS } from './controller-tester.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { ControllerTester, SESSION_MS } from './controller-tester.ts';
 
 const test = suite('controller: controlled shutdown');
 

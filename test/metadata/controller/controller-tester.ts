@@ -1,12 +1,12 @@
 /** A controller over a metadata machine on a virtual clock. The test decides when its proposals are applied. */
-import { createController } from '../../../src/metadata/controller/controller.js';
-import type { BrokerHeartbeat, BrokerInfo, HeartbeatAnswer } from '../../../src/metadata/model.js';
-import type { OperationData, OperationType } from '../../../src/metadata/operations.js';
-import type { HostedController, Moment } from '../../../src/consensus/state-machine/hosted-controller.js';
-import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';
-import type { MetadataTester } from '../metadata-tester.js';
-import { createTester } from '../metadata-tester.js';
-import type { AnyOperation } from '../naive-model.js';
+import { createController } from '../../../src/metadata/controller/controller.ts';
+import type { BrokerHeartbeat, BrokerInfo, HeartbeatAnswer } from '../../../src/metadata/model.ts';
+import type { OperationData, OperationType } from '../../../src/metadata/operations.ts';
+import type { HostedController, Moment } from '../../../src/consensus/state-machine/hosted-controller.ts';
+import { NotYet } from '../../../src/consensus/state-machine/state-machine.ts';
+import type { MetadataTester } from '../metadata-tester.ts';
+import { createTester } from '../metadata-tester.ts';
+import type { AnyOperation } from '../naive-model.ts';
 
 export const SESSION_MS = 9_000;
 /** The controller's clock and the calendar time are independent of each other. */

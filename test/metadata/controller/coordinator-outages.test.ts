@@ -1,8 +1,8 @@
 /** The timers that Kafka keeps in a coordinator, while that broker is down, paused or replaced. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { chooseCoordinator } from '../../../src/metadata/coordinator-choice.js';
-import { ControllerTester } from './controller-tester.js';
+import { chooseCoordinator } from '../../../src/metadata/coordinator-choice.ts';
+import { ControllerTester } from './controller-tester.ts';
 
 const test = suite('controller: outages of coordinators');
 

@@ -4,11 +4,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type ElectionPass, balanceLeaders, electLeaderless } from '../../../src/metadata/controller/elections.js';
-import type { Image } from '../../../src/metadata/image.js';
-import type { PartitionInfo } from '../../../src/metadata/model.js';
-import type { MetadataTester } from '../metadata-tester.js';
-import { createTester } from '../metadata-tester.js';
+import { type ElectionPass, balanceLeaders, electLeaderless } from '../../../src/metadata/controller/elections.ts';
+import type { Image } from '../../../src/metadata/image.ts';
+import type { PartitionInfo } from '../../../src/metadata/model.ts';
+import type { MetadataTester } from '../metadata-tester.ts';
+import { createTester } from '../metadata-tester.ts';
 
 const test = suite('controller: election passes');
 

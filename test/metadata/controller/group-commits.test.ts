@@ -1,7 +1,7 @@
 /** A member that commits offsets counts as alive, whether or not it sends heartbeats. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ControllerTester } from './controller-tester.js';
+import { ControllerTester } from './controller-tester.ts';
 
 const test = suite('controller: group commits');
 

@@ -4,8 +4,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { GroupTimers } from '../../../src/metadata/controller/group-timers.js';
-import { createGroupTester, GROUP, REBALANCE_MS, SESSION_MS, type GroupTester } from '../groups/group-tester.js';
+import { GroupTimers } from '../../../src/metadata/controller/group-timers.ts';
+import { createGroupTester, GROUP, REBALANCE_MS, SESSION_MS, type GroupTester } from '../groups/group-tester.ts';
 
 interface Scenario {
   readonly group: GroupTester;

@@ -1,20 +1,20 @@
 /** All proposals of the controller fit into one operation each, however many brokers and members there are. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { clientLimits } from '../../../src/consensus/client/limits.js';
-import { createController } from '../../../src/metadata/controller/controller.js';
+import { clientLimits } from '../../../src/consensus/client/limits.ts';
+import { createController } from '../../../src/metadata/controller/controller.ts';
 import {
   MAX_GROUP_MEMBERS,
   MAX_GROUP_NAME_LENGTH,
   MAX_SESSION_TIMEOUT_MS,
   MIN_SESSION_TIMEOUT_MS,
-} from '../../../src/metadata/limits.js';
-import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import type { BrokerInfo } from '../../../src/metadata/model.js';
-import type { HostedController } from '../../../src/consensus/state-machine/hosted-controller.js';
-import { encodeJson } from '../metadata-tester.js';
-import { machineWithGroup } from '../limits/large-group.js';
+} from '../../../src/metadata/limits.ts';
+import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import type { BrokerInfo } from '../../../src/metadata/model.ts';
+import type { HostedController } from '../../../src/consensus/state-machine/hosted-controller.ts';
+import { encodeJson } from '../metadata-tester.ts';
+import { machineWithGroup } from '../limits/large-group.ts';
 
 const test = suite('controller: size of proposals');
 

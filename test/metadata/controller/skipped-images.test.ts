@@ -1,7 +1,7 @@
 /** The controller's image follows brokers and members at once, but a change of topics or offsets costs it no copy. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createTester } from '../metadata-tester.js';
+import { createTester } from '../metadata-tester.ts';
 
 const test = suite("the controller's image");
 

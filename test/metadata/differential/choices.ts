@@ -2,13 +2,13 @@
  * The random choices for one operation or query. Most of them name records that exist, with their current epochs, so
  * that histories reach deep states.
  */
-import { listGroups } from '../../../src/metadata/groups/group-image.js';
-import type { GroupType } from '../../../src/metadata/groups/group-record.js';
-import { listBrokers, listPartitionsOf, listTopicRecords, topicBucket } from '../../../src/metadata/image.js';
-import type { Image } from '../../../src/metadata/image.js';
-import { topicIdOf } from '../../../src/metadata/topic-id.js';
-import { describeTransactions } from '../../../src/metadata/transactions/queries.js';
-import { drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
+import { listGroups } from '../../../src/metadata/groups/group-image.ts';
+import type { GroupType } from '../../../src/metadata/groups/group-record.ts';
+import { listBrokers, listPartitionsOf, listTopicRecords, topicBucket } from '../../../src/metadata/image.ts';
+import type { Image } from '../../../src/metadata/image.ts';
+import { topicIdOf } from '../../../src/metadata/topic-id.ts';
+import { describeTransactions } from '../../../src/metadata/transactions/queries.ts';
+import { drawChance, drawInteger, type Random } from '../../../src/base/random/random.ts';
 
 /** Within a bucket, records are in the order of their creation, which a snapshot does not keep. */
 const IN_ONE_BUCKET = Array.from({ length: 2_000 }, (_, number) => `t${number}`)

@@ -5,14 +5,14 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { OPERATION_TYPES } from '../../../src/metadata/apply.js';
-import { GROUP_TYPE_NAMES } from '../../../src/metadata/groups/group-types.js';
-import { emptyImage } from '../../../src/metadata/image.js';
-import { createRandom } from '../../../src/base/random/random.js';
-import { isInFull } from '../../support/in-full.js';
-import { Choices } from './choices.js';
-import { generateQueries } from './operations.js';
-import { compareReplicas, HISTORY_LENGTH, type Coverage } from './replicas.js';
+import { OPERATION_TYPES } from '../../../src/metadata/apply.ts';
+import { GROUP_TYPE_NAMES } from '../../../src/metadata/groups/group-types.ts';
+import { emptyImage } from '../../../src/metadata/image.ts';
+import { createRandom } from '../../../src/base/random/random.ts';
+import { isInFull } from '../../support/in-full.ts';
+import { Choices } from './choices.ts';
+import { generateQueries } from './operations.ts';
+import { compareReplicas, HISTORY_LENGTH, type Coverage } from './replicas.ts';
 
 const OPERATIONS = isInFull ? 200_000 : 12_000;
 const FIRST_SEED = Number(process.env['CONCLAVE_TEST_SEED'] ?? 1);

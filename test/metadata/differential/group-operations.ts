@@ -1,14 +1,14 @@
 /** Generates the operations of classic, consumer, share and streams groups. */
-import { ASSIGNOR_NAMES } from '../../../src/metadata/groups/assignors.js';
-import { writeAssignment, writeSubscription } from '../../../src/metadata/groups/consumer-data.js';
-import { findGroup, listGroups } from '../../../src/metadata/groups/group-image.js';
-import type { GroupType } from '../../../src/metadata/groups/group-record.js';
-import { listOffsets, NO_OFFSETS } from '../../../src/metadata/groups/offsets.js';
-import type { GroupOperationData } from '../../../src/metadata/groups/operations.js';
-import type { ShareStateOperationData } from '../../../src/metadata/groups/share/state-operations.js';
-import { decodeDeliveries } from '../../../src/metadata/groups/share/stored-deliveries.js';
-import { tasksOf } from '../../../src/metadata/groups/streams/tasks.js';
-import type { Choices } from './choices.js';
+import { ASSIGNOR_NAMES } from '../../../src/metadata/groups/assignors.ts';
+import { writeAssignment, writeSubscription } from '../../../src/metadata/groups/consumer-data.ts';
+import { findGroup, listGroups } from '../../../src/metadata/groups/group-image.ts';
+import type { GroupType } from '../../../src/metadata/groups/group-record.ts';
+import { listOffsets, NO_OFFSETS } from '../../../src/metadata/groups/offsets.ts';
+import type { GroupOperationData } from '../../../src/metadata/groups/operations.ts';
+import type { ShareStateOperationData } from '../../../src/metadata/groups/share/state-operations.ts';
+import { decodeDeliveries } from '../../../src/metadata/groups/share/stored-deliveries.ts';
+import { tasksOf } from '../../../src/metadata/groups/streams/tasks.ts';
+import type { Choices } from './choices.ts';
 
 export type Generators<Data> = { readonly [Type in keyof Data]: (choose: Choices) => Data[Type] };
 

@@ -1,13 +1,13 @@
 /** Generates every operation and every query. A type without a generator does not compile. */
-import { OPERATION_TYPES } from '../../../src/metadata/apply.js';
-import { baselineOf, type MetadataBaseline } from '../../../src/metadata/baseline.js';
-import { findBroker, findPartition, findTopic } from '../../../src/metadata/image.js';
-import type { OperationData, OperationType } from '../../../src/metadata/operations.js';
-import type { QueryMembers } from '../../../src/metadata/queries/queries.js';
-import { SETTABLE_KINDS } from '../../../src/metadata/settings/resource-settings.js';
-import { listWithOffsets } from '../../../src/metadata/transactions/transaction-image.js';
-import type { Choices } from './choices.js';
-import { commit, GROUP_OPERATIONS, type Generators } from './group-operations.js';
+import { OPERATION_TYPES } from '../../../src/metadata/apply.ts';
+import { baselineOf, type MetadataBaseline } from '../../../src/metadata/baseline.ts';
+import { findBroker, findPartition, findTopic } from '../../../src/metadata/image.ts';
+import type { OperationData, OperationType } from '../../../src/metadata/operations.ts';
+import type { QueryMembers } from '../../../src/metadata/queries/queries.ts';
+import { SETTABLE_KINDS } from '../../../src/metadata/settings/resource-settings.ts';
+import { listWithOffsets } from '../../../src/metadata/transactions/transaction-image.ts';
+import type { Choices } from './choices.ts';
+import { commit, GROUP_OPERATIONS, type Generators } from './group-operations.ts';
 
 const DAY_MS = 86_400_000;
 const STRATEGIES = ['striped', 'resource', 'roundRobin'] as const;

@@ -3,19 +3,19 @@
  * busy leader. The second applies batches, is rarely read, and restores snapshots at random points.
  */
 import { deepStrictEqual } from 'node:assert';
-import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';
-import { createMetadataMachine, type MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { listGroups } from '../../../src/metadata/groups/group-image.js';
-import { listTopicRecords } from '../../../src/metadata/image.js';
-import { ChangeRing } from '../../../src/metadata/watching/change-ring.js';
-import type { KeptChange } from '../../../src/metadata/watching/kept-change.js';
-import { createRandom } from '../../../src/base/random/random.js';
-import { encodeJson } from '../metadata-tester.js';
-import { createNewestMachine } from '../newest-machine.js';
-import { findViolations } from '../violations.js';
-import { Choices } from './choices.js';
-import { generateOperation, generateQueries } from './operations.js';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { NotYet } from '../../../src/consensus/state-machine/state-machine.ts';
+import { createMetadataMachine, type MetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { listGroups } from '../../../src/metadata/groups/group-image.ts';
+import { listTopicRecords } from '../../../src/metadata/image.ts';
+import { ChangeRing } from '../../../src/metadata/watching/change-ring.ts';
+import type { KeptChange } from '../../../src/metadata/watching/kept-change.ts';
+import { createRandom } from '../../../src/base/random/random.ts';
+import { encodeJson } from '../metadata-tester.ts';
+import { createNewestMachine } from '../newest-machine.ts';
+import { findViolations } from '../violations.ts';
+import { Choices } from './choices.ts';
+import { generateOperation, generateQueries } from './operations.ts';
 
 export const HISTORY_LENGTH = 1_000;
 /** A restored node has no history of changes, so the queries that use one must describe the whole state. */

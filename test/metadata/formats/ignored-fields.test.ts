@@ -1,10 +1,10 @@
 /** What a topic file would lose is refused or gets a warning, with its line, and a file of another tool is named. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readKafkaTopics } from '../../../src/index.js';
-import type { ClusterError } from '../../../src/index.js';
-import { parseKafkaTopics } from '../../../src/metadata/formats/parse-kafka-topics.js';
-import { warningsOf } from '../../support/warnings.js';
+import { readKafkaTopics } from '../../../src/index.ts';
+import type { ClusterError } from '../../../src/index.ts';
+import { parseKafkaTopics } from '../../../src/metadata/formats/parse-kafka-topics.ts';
+import { warningsOf } from '../../support/warnings.ts';
 
 const test = suite('ignored parts of topic files');
 /** Three lines. */

@@ -3,14 +3,14 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import * as fc from 'fast-check';
 import { parseAllDocuments } from 'yaml';
-import { parseKafkaTopics } from '../../../src/metadata/formats/parse-kafka-topics.js';
+import { parseKafkaTopics } from '../../../src/metadata/formats/parse-kafka-topics.ts';
 import {
   defaultTopicConfig,
   readKafkaTopics,
   writeKafkaTopics,
   type TopicConfig,
   type TopicInfo,
-} from '../../../src/index.js';
+} from '../../../src/index.ts';
 
 const test = suite('kafka topics');
 

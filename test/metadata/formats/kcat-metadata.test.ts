@@ -11,7 +11,7 @@ import {
   type BrokerStatus,
   type ClusterMetadata,
   type PartitionInfo,
-} from '../../../src/index.js';
+} from '../../../src/index.ts';
 
 const test = suite('kcat metadata');
 

@@ -4,11 +4,11 @@ import { readFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { ClusterError, type RequestedTopic } from '../../../src/index.js';
-import { parseKafkaTopics } from '../../../src/metadata/formats/parse-kafka-topics.js';
-import { MANY_TOPICS } from '../../support/kafka/many-topics.js';
-import { readProjectFile, repositoryRoot } from '../../support/project/repository.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { ClusterError, type RequestedTopic } from '../../../src/index.ts';
+import { parseKafkaTopics } from '../../../src/metadata/formats/parse-kafka-topics.ts';
+import { MANY_TOPICS } from '../../support/kafka/many-topics.ts';
+import { readProjectFile, repositoryRoot } from '../../support/project/repository.ts';
 
 const test = suite('parse kafka topics');
 

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import * as fc from 'fast-check';
-import { ClusterError, readReassignment, writeReassignment } from '../../../src/index.js';
+import { ClusterError, readReassignment, writeReassignment } from '../../../src/index.ts';
 
 const test = suite('reassignment');
 

@@ -1,6 +1,6 @@
 /** Operations over two groups. Members are referred to by number, and the clock can advance by weeks. */
 import * as fc from 'fast-check';
-import type { GroupOperation, NaiveGroups } from './naive-groups.js';
+import type { GroupOperation, NaiveGroups } from './naive-groups.ts';
 
 export interface DrawnOperation {
   readonly type: string;

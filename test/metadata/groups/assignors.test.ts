@@ -2,10 +2,10 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Assignment, Subscriber } from '../../../src/metadata/groups/assignors.js';
-import { assignRange, assignUniform } from '../../../src/metadata/groups/assignors.js';
-import { createGroupTester } from './group-tester.js';
-import { runsOf } from '../../support/in-full.js';
+import type { Assignment, Subscriber } from '../../../src/metadata/groups/assignors.ts';
+import { assignRange, assignUniform } from '../../../src/metadata/groups/assignors.ts';
+import { createGroupTester } from './group-tester.ts';
+import { runsOf } from '../../support/in-full.ts';
 
 const sizesOf = (sizes: Readonly<Record<string, number>>) => (topic: string) => sizes[topic];
 const shown = (assigned: ReadonlyMap<string, Assignment>): Record<string, Assignment> => Object.fromEntries(assigned);

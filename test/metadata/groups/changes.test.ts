@@ -3,8 +3,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { MetadataEvent } from '../../../src/metadata/metadata-change.js';
-import { createGroupTester, GROUP, type GroupTester } from './group-tester.js';
+import type { MetadataEvent } from '../../../src/metadata/metadata-change.ts';
+import { createGroupTester, GROUP, type GroupTester } from './group-tester.ts';
 
 const test = suite('groups: changes');
 

@@ -2,12 +2,12 @@
  * A client of the classic protocol, in the group `readers`. It stops reading before each join, as most clients do, and
  * lets the server assign.
  */
-import { GroupTimers } from '../../../src/metadata/controller/group-timers.js';
-import type { GroupProtocol } from '../../../src/metadata/groups/group-member.js';
-import type { JoinedGroup } from '../../../src/metadata/groups/queries.js';
-import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';
-import type { MetadataTester } from '../metadata-tester.js';
-import { GROUP } from './consumer-member.js';
+import { GroupTimers } from '../../../src/metadata/controller/group-timers.ts';
+import type { GroupProtocol } from '../../../src/metadata/groups/group-member.ts';
+import type { JoinedGroup } from '../../../src/metadata/groups/queries.ts';
+import { NotYet } from '../../../src/consensus/state-machine/state-machine.ts';
+import type { MetadataTester } from '../metadata-tester.ts';
+import { GROUP } from './consumer-member.ts';
 
 const PROTOCOLS: readonly GroupProtocol[] = [{ name: 'uniform', metadata: '{"topics":["orders"]}' }];
 

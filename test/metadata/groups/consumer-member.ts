@@ -1,8 +1,8 @@
 /** A client of the consumer protocol, in the group `readers`. */
-import { must } from '../../../src/base/errors/assert.js';
-import type { ConsumerHeartbeat, ConsumerHeartbeatAnswer } from '../../../src/metadata/groups/operations.js';
-import { topicIdOf } from '../../../src/metadata/topic-id.js';
-import type { MetadataTester } from '../metadata-tester.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { ConsumerHeartbeat, ConsumerHeartbeatAnswer } from '../../../src/metadata/groups/operations.ts';
+import { topicIdOf } from '../../../src/metadata/topic-id.ts';
+import type { MetadataTester } from '../metadata-tester.ts';
 
 export const GROUP = 'readers';
 

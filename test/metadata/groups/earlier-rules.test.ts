@@ -1,10 +1,10 @@
 /** What rules 11 have changed in groups, and that entries of rules 10 keep their results. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { encodeJson } from '../metadata-tester.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { encodeJson } from '../metadata-tester.ts';
 
 const test = suite('groups: rules 10 and 11');
 

@@ -1,10 +1,10 @@
 /** A metadata machine with shortcuts to act as the members of one group. */
-import { must } from '../../../src/base/errors/assert.js';
-import type { GroupProtocol } from '../../../src/metadata/groups/group-member.js';
-import type { GroupDescription, JoinedGroup } from '../../../src/metadata/groups/queries.js';
-import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';
-import type { MetadataTester } from '../metadata-tester.js';
-import { createTester } from '../metadata-tester.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { GroupProtocol } from '../../../src/metadata/groups/group-member.ts';
+import type { GroupDescription, JoinedGroup } from '../../../src/metadata/groups/queries.ts';
+import { NotYet } from '../../../src/consensus/state-machine/state-machine.ts';
+import type { MetadataTester } from '../metadata-tester.ts';
+import { createTester } from '../metadata-tester.ts';
 
 export const GROUP = 'orders-readers';
 export const SESSION_MS = 10_000;

@@ -6,11 +6,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createController } from '../../../src/metadata/controller/controller.js';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { ReadQueue } from '../../../src/consensus/state-machine/read-queue.js';
-import { assertGrowth } from '../../support/runtime/work.js';
-import { encodeJson } from '../metadata-tester.js';
+import { createController } from '../../../src/metadata/controller/controller.ts';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { ReadQueue } from '../../../src/consensus/state-machine/read-queue.ts';
+import { assertGrowth } from '../../support/runtime/work.ts';
+import { encodeJson } from '../metadata-tester.ts';
 
 const test = suite('large groups');
 

@@ -4,8 +4,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { JoinedGroup } from '../../../src/metadata/groups/queries.js';
-import { createGroupTester, GROUP, REBALANCE_MS, SESSION_MS } from './group-tester.js';
+import type { JoinedGroup } from '../../../src/metadata/groups/queries.ts';
+import { createGroupTester, GROUP, REBALANCE_MS, SESSION_MS } from './group-tester.ts';
 
 const leave = suite('groups: leave and expire');
 

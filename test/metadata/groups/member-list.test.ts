@@ -2,8 +2,8 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { GroupMember } from '../../../src/metadata/groups/group-member.js';
-import { MemberList } from '../../../src/metadata/groups/member-list.js';
+import type { GroupMember } from '../../../src/metadata/groups/group-member.ts';
+import { MemberList } from '../../../src/metadata/groups/member-list.ts';
 
 const test = suite('member list');
 

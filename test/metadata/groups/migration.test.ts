@@ -5,16 +5,16 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { bytesToText, textToBytes } from '../../../src/metadata/groups/bytes-as-text.js';
-import { readAssignment, readSubscription, writeAssignment } from '../../../src/metadata/groups/consumer-data.js';
-import type { JoinedGroup } from '../../../src/metadata/groups/queries.js';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { createTester, type MetadataTester } from '../metadata-tester.js';
-import { runsOf } from '../../support/in-full.js';
-import { ClassicMember } from './classic-member.js';
-import { GROUP, Member } from './consumer-member.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { bytesToText, textToBytes } from '../../../src/metadata/groups/bytes-as-text.ts';
+import { readAssignment, readSubscription, writeAssignment } from '../../../src/metadata/groups/consumer-data.ts';
+import type { JoinedGroup } from '../../../src/metadata/groups/queries.ts';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { createTester, type MetadataTester } from '../metadata-tester.ts';
+import { runsOf } from '../../support/in-full.ts';
+import { ClassicMember } from './classic-member.ts';
+import { GROUP, Member } from './consumer-member.ts';
 
 const test = suite('groups: change of protocol');
 const ALL = 'orders:0 orders:1 orders:2 orders:3';

@@ -6,14 +6,14 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { modelAnswerOf } from '../model-answer.js';
-import { listGroups } from '../../../src/metadata/groups/group-image.js';
-import { createMetadataMachine, type MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { canonicalJson, joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { createTester, encodeJson } from '../metadata-tester.js';
-import type { ResolvedOperation } from './arbitrary-groups.js';
-import { anyGroupHistory, resolve, TOPICS } from './arbitrary-groups.js';
-import { NaiveGroups, type GroupOperation, type NaiveAnswer } from './naive-groups.js';
+import { modelAnswerOf } from '../model-answer.ts';
+import { listGroups } from '../../../src/metadata/groups/group-image.ts';
+import { createMetadataMachine, type MetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { canonicalJson, joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { createTester, encodeJson } from '../metadata-tester.ts';
+import type { ResolvedOperation } from './arbitrary-groups.ts';
+import { anyGroupHistory, resolve, TOPICS } from './arbitrary-groups.ts';
+import { NaiveGroups, type GroupOperation, type NaiveAnswer } from './naive-groups.ts';
 
 const test = suite('groups: model');
 

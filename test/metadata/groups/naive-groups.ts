@@ -3,7 +3,7 @@
  * delayed, and a set of members whose syncs are due. The state is copied before each operation, and restored when a
  * rule is broken. It shares only types with `src/metadata`. The server's assignors are not part of it.
  */
-import type { GroupOperationData } from '../../../src/metadata/groups/operations.js';
+import type { GroupOperationData } from '../../../src/metadata/groups/operations.ts';
 
 /** Groups of the consumer protocol have a model of their own, and what only brokers propose is compared with Kafka. */
 type ClassicType = Exclude<

@@ -1,13 +1,13 @@
 /** Committed offsets may be negative from version 10 of the rules on. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { packPayloads } from '../../../src/consensus/raft/entries.js';
-import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { sealEnvelope, sealOpening, sealRules } from '../../../src/consensus/state-machine/envelope.js';
-import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import { sessionOfUuid } from '../../../src/consensus/state-machine/request-id.js';
-import { encodeJson } from '../metadata-tester.js';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { packPayloads } from '../../../src/consensus/raft/entries.ts';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { sealEnvelope, sealOpening, sealRules } from '../../../src/consensus/state-machine/envelope.ts';
+import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import { sessionOfUuid } from '../../../src/consensus/state-machine/request-id.ts';
+import { encodeJson } from '../metadata-tester.ts';
 
 const test = suite('negative offsets');
 

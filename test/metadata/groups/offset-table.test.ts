@@ -2,12 +2,12 @@
 import { createHash } from 'node:crypto';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { changeOffsets, findOffset, listOffsets, NO_OFFSETS } from '../../../src/metadata/groups/offsets.js';
-import type { CommittedOffset } from '../../../src/metadata/groups/offsets.js';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { createRandom, drawInteger } from '../../../src/base/random/random.js';
-import { findViolations } from '../violations.js';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { changeOffsets, findOffset, listOffsets, NO_OFFSETS } from '../../../src/metadata/groups/offsets.ts';
+import type { CommittedOffset } from '../../../src/metadata/groups/offsets.ts';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { createRandom, drawInteger } from '../../../src/base/random/random.ts';
+import { findViolations } from '../violations.ts';
 
 const test = suite('metadata: the table of offsets');
 

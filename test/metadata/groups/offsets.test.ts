@@ -1,15 +1,15 @@
 /** Committed offsets: which clients may commit and when, how offsets are stored, and how they expire. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { RefusedOffset } from '../../../src/metadata/groups/operations.js';
-import type { CommittedOffset, OffsetTable } from '../../../src/metadata/groups/offsets.js';
-import { changeOffsets, listOffsets, NO_OFFSETS } from '../../../src/metadata/groups/offsets.js';
-import { findGroup } from '../../../src/metadata/groups/group-image.js';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { must } from '../../../src/base/errors/assert.js';
-import { encodeJson, TIME } from '../metadata-tester.js';
-import { createGroupTester, GROUP, type GroupTester } from './group-tester.js';
+import type { RefusedOffset } from '../../../src/metadata/groups/operations.ts';
+import type { CommittedOffset, OffsetTable } from '../../../src/metadata/groups/offsets.ts';
+import { changeOffsets, listOffsets, NO_OFFSETS } from '../../../src/metadata/groups/offsets.ts';
+import { findGroup } from '../../../src/metadata/groups/group-image.ts';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { must } from '../../../src/base/errors/assert.ts';
+import { encodeJson, TIME } from '../metadata-tester.ts';
+import { createGroupTester, GROUP, type GroupTester } from './group-tester.ts';
 
 const WEEK_MS = 604_800_000;
 

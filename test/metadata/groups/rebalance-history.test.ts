@@ -1,10 +1,10 @@
 /** The causes that the history of rebalances finds, for both protocols, and its limits. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { bytesToText } from '../../../src/metadata/groups/bytes-as-text.js';
-import { TIME, type MetadataTester } from '../metadata-tester.js';
-import { GROUP as CONSUMERS, Member } from './consumer-member.js';
-import { createGroupTester, GROUP } from './group-tester.js';
+import { bytesToText } from '../../../src/metadata/groups/bytes-as-text.ts';
+import { TIME, type MetadataTester } from '../metadata-tester.ts';
+import { GROUP as CONSUMERS, Member } from './consumer-member.ts';
+import { createGroupTester, GROUP } from './group-tester.ts';
 
 const test = suite('history of rebalances');
 

@@ -2,20 +2,20 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import type { StreamsHeartbeat } from '../../../src/metadata/groups/operations.js';
-import { readersOf } from '../../../src/metadata/groups/readers.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import type { StreamsHeartbeat } from '../../../src/metadata/groups/operations.ts';
+import { readersOf } from '../../../src/metadata/groups/readers.ts';
 import {
   Status,
   type StreamsHeartbeatAnswer,
   type Subtopology,
   type Tasks,
-} from '../../../src/metadata/groups/streams/model.js';
-import { planTopics } from '../../../src/metadata/groups/streams/topic-plan.js';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { createTester, TIME, type MetadataTester } from '../metadata-tester.js';
-import { assignTasks } from '../../../src/metadata/groups/streams/task-assignor.js';
+} from '../../../src/metadata/groups/streams/model.ts';
+import { planTopics } from '../../../src/metadata/groups/streams/topic-plan.ts';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { createTester, TIME, type MetadataTester } from '../metadata-tester.ts';
+import { assignTasks } from '../../../src/metadata/groups/streams/task-assignor.ts';
 
 const test = suite('groups: streams');
 const groupId = 'counting';

@@ -3,16 +3,16 @@
  * for a value, one is made up within the handler's bounds. So a new operation, member or limit is drawn without any
  * change here.
  */
-import { must } from '../../../src/base/errors/assert.js';
-import { dryRun } from '../../../src/metadata/apply.js';
-import { InputReader } from '../../../src/metadata/input-reader.js';
-import type { IntegerRange } from '../../../src/metadata/input-reader.js';
-import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { TOPIC_SETTINGS } from '../../../src/metadata/settings/topic-settings.js';
-import type { Random } from '../../../src/base/random/random.js';
-import { drawChance, drawInteger } from '../../../src/base/random/random.js';
-import type { KnownValues } from './known-values.js';
-import { longestText, SETTING_TEXTS } from './longest-text.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { dryRun } from '../../../src/metadata/apply.ts';
+import { InputReader } from '../../../src/metadata/input-reader.ts';
+import type { IntegerRange } from '../../../src/metadata/input-reader.ts';
+import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { TOPIC_SETTINGS } from '../../../src/metadata/settings/topic-settings.ts';
+import type { Random } from '../../../src/base/random/random.ts';
+import { drawChance, drawInteger } from '../../../src/base/random/random.ts';
+import type { KnownValues } from './known-values.ts';
+import { longestText, SETTING_TEXTS } from './longest-text.ts';
 
 /** Each of these numbers creates as many records, so their largest values have a test of their own. */
 const COUNTS: ReadonlySet<string> = new Set(['partitions', 'total']);

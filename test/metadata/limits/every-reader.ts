@@ -1,24 +1,24 @@
 /** All code that stores or sends a state, and all code that reads it again: each must give the same state. */
 import { isDeepStrictEqual } from 'node:util';
 import * as assert from 'uvu/assert';
-import { readKafkaTopics, writeKafkaTopics } from '../../../src/metadata/formats/kafka-topics.js';
-import { readKcatMetadata, writeKcatMetadata } from '../../../src/metadata/formats/kcat-metadata.js';
-import { readReassignment, writeReassignment } from '../../../src/metadata/formats/reassignment.js';
-import { must } from '../../../src/base/errors/assert.js';
-import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { changedSettingsOf, topicConfigOf } from '../../../src/metadata/settings/kafka-settings.js';
-import type { ClusterMetadata, TopicInfo } from '../../../src/metadata/model.js';
-import { partitionId } from '../../../src/metadata/model.js';
-import { stepsToImage } from '../../../src/metadata/watching/image-steps.js';
-import { RecordPacker } from '../../../src/metadata/watching/packed-records.js';
-import { packSteps, readSteps } from '../../../src/metadata/watching/posted-image.js';
-import { ViewDraft } from '../../../src/metadata/watching/view-draft.js';
-import { ViewImage } from '../../../src/metadata/watching/view-image.js';
-import type { ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { BOOTSTRAP } from '../../consensus/state-machine/replicated-tester.js';
+import { readKafkaTopics, writeKafkaTopics } from '../../../src/metadata/formats/kafka-topics.ts';
+import { readKcatMetadata, writeKcatMetadata } from '../../../src/metadata/formats/kcat-metadata.ts';
+import { readReassignment, writeReassignment } from '../../../src/metadata/formats/reassignment.ts';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { changedSettingsOf, topicConfigOf } from '../../../src/metadata/settings/kafka-settings.ts';
+import type { ClusterMetadata, TopicInfo } from '../../../src/metadata/model.ts';
+import { partitionId } from '../../../src/metadata/model.ts';
+import { stepsToImage } from '../../../src/metadata/watching/image-steps.ts';
+import { RecordPacker } from '../../../src/metadata/watching/packed-records.ts';
+import { packSteps, readSteps } from '../../../src/metadata/watching/posted-image.ts';
+import { ViewDraft } from '../../../src/metadata/watching/view-draft.ts';
+import { ViewImage } from '../../../src/metadata/watching/view-image.ts';
+import type { ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { BOOTSTRAP } from '../../consensus/state-machine/replicated-tester.ts';
 
 /** `state` is the replicated state around `machine`. */
 export async function assertReadable(state: ReplicatedState, machine: MetadataMachine): Promise<void> {

@@ -2,12 +2,12 @@
  * Values from the present state, by their names in operations: a partition with its topic and leader, and a group with
  * one of its members, so that the names in an operation belong together.
  */
-import { OFFSETS_RETENTION_MS } from '../../../src/metadata/limits.js';
-import type { MetadataDump } from '../../../src/metadata/dump.js';
-import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { eachTransaction } from '../../../src/metadata/transactions/transaction-image.js';
-import type { Random } from '../../../src/base/random/random.js';
-import { drawInteger } from '../../../src/base/random/random.js';
+import { OFFSETS_RETENTION_MS } from '../../../src/metadata/limits.ts';
+import type { MetadataDump } from '../../../src/metadata/dump.ts';
+import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { eachTransaction } from '../../../src/metadata/transactions/transaction-image.ts';
+import type { Random } from '../../../src/base/random/random.ts';
+import { drawInteger } from '../../../src/base/random/random.ts';
 
 export type KnownValues = ReadonlyMap<string, readonly unknown[]>;
 

@@ -1,10 +1,10 @@
 /** Groups that would take long to join one by one: one member joins, and a snapshot adds the others. */
-import { must } from '../../../src/base/errors/assert.js';
-import type { GroupMember } from '../../../src/metadata/groups/group-member.js';
-import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { canonicalJson, joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { encodeJson } from '../metadata-tester.js';
-import { createNewestMachine } from '../newest-machine.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { GroupMember } from '../../../src/metadata/groups/group-member.ts';
+import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { canonicalJson, joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { encodeJson } from '../metadata-tester.ts';
+import { createNewestMachine } from '../newest-machine.ts';
 
 /** `change` makes each member from the one that joined. */
 export function machineWithGroup(

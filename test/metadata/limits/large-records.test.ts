@@ -5,18 +5,18 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { MAX_BROKER_ID, MAX_PARTITIONS_PER_TOPIC, MAX_REPLICATION_FACTOR } from '../../../src/metadata/limits.js';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { packPayloads } from '../../../src/consensus/raft/entries.js';
-import { joinBytes, readLines } from '../../../src/consensus/state-machine/canonical-json.js';
-import { sealUnaddressed } from '../../../src/consensus/state-machine/envelope.js';
-import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import type { Session } from '../../../src/consensus/state-machine/session-table.js';
-import { sessionsFromLines, sessionTexts } from '../../../src/consensus/state-machine/session-table.js';
-import { BOOTSTRAP } from '../../consensus/state-machine/replicated-tester.js';
-import { encodeJson } from '../metadata-tester.js';
-import { assertReadable } from './every-reader.js';
-import { machineWithGroup } from './large-group.js';
+import { MAX_BROKER_ID, MAX_PARTITIONS_PER_TOPIC, MAX_REPLICATION_FACTOR } from '../../../src/metadata/limits.ts';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { packPayloads } from '../../../src/consensus/raft/entries.ts';
+import { joinBytes, readLines } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { sealUnaddressed } from '../../../src/consensus/state-machine/envelope.ts';
+import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import type { Session } from '../../../src/consensus/state-machine/session-table.ts';
+import { sessionsFromLines, sessionTexts } from '../../../src/consensus/state-machine/session-table.ts';
+import { BOOTSTRAP } from '../../consensus/state-machine/replicated-tester.ts';
+import { encodeJson } from '../metadata-tester.ts';
+import { assertReadable } from './every-reader.ts';
+import { machineWithGroup } from './large-group.ts';
 
 const test = suite('metadata: large records');
 

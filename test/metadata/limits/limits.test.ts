@@ -5,18 +5,18 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { clientLimits } from '../../../src/consensus/client/limits.js';
-import type { OperationResult } from '../../../src/metadata/operation-result.js';
-import { OPERATION_TYPES } from '../../../src/metadata/apply.js';
-import { createNewestMachine } from '../newest-machine.js';
-import { packPayloads } from '../../../src/consensus/raft/entries.js';
-import { createRandom, drawInteger } from '../../../src/base/random/random.js';
-import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import { BOOTSTRAP, opening, seal } from '../../consensus/state-machine/replicated-tester.js';
-import { findViolations } from '../violations.js';
-import { drawOperation } from './drawn-operation.js';
-import { assertReadable } from './every-reader.js';
-import { knownValues } from './known-values.js';
+import { clientLimits } from '../../../src/consensus/client/limits.ts';
+import type { OperationResult } from '../../../src/metadata/operation-result.ts';
+import { OPERATION_TYPES } from '../../../src/metadata/apply.ts';
+import { createNewestMachine } from '../newest-machine.ts';
+import { packPayloads } from '../../../src/consensus/raft/entries.ts';
+import { createRandom, drawInteger } from '../../../src/base/random/random.ts';
+import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import { BOOTSTRAP, opening, seal } from '../../consensus/state-machine/replicated-tester.ts';
+import { findViolations } from '../violations.ts';
+import { drawOperation } from './drawn-operation.ts';
+import { assertReadable } from './every-reader.ts';
+import { knownValues } from './known-values.ts';
 
 const test = suite('metadata: limits');
 

@@ -1,9 +1,9 @@
 /** The longest texts that a rule accepts, with characters that are easily damaged by a conversion to bytes and back. */
-import * as limits from '../../../src/metadata/limits.js';
-import { MAX_LONG } from '../../../src/metadata/settings/setting-values.js';
-import { TOPIC_SETTINGS } from '../../../src/metadata/settings/topic-settings.js';
-import type { Random } from '../../../src/base/random/random.js';
-import { drawChance, drawFraction, drawInteger } from '../../../src/base/random/random.js';
+import * as limits from '../../../src/metadata/limits.ts';
+import { MAX_LONG } from '../../../src/metadata/settings/setting-values.ts';
+import { TOPIC_SETTINGS } from '../../../src/metadata/settings/topic-settings.ts';
+import type { Random } from '../../../src/base/random/random.ts';
+import { drawChance, drawFraction, drawInteger } from '../../../src/base/random/random.ts';
 
 /**
  * Plain characters, characters that JSON escapes, control characters, line ends, characters of two to four bytes, and

@@ -4,8 +4,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { PartitionInfo } from '../../../src/metadata/model.js';
-import { createTester, TIME } from '../metadata-tester.js';
+import type { PartitionInfo } from '../../../src/metadata/model.ts';
+import { createTester, TIME } from '../metadata-tester.ts';
 
 const test = suite('metadata: add partitions');
 

@@ -1,10 +1,10 @@
 /** A leader's report of the replicas in sync: KRaft's checks, in their order, and the effect of an accepted report. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { PartitionInfo } from '../../../src/metadata/model.js';
-import type { AlterIsr } from '../../../src/metadata/operations.js';
-import type { MetadataTester } from '../metadata-tester.js';
-import { createTester, TIME } from '../metadata-tester.js';
+import type { PartitionInfo } from '../../../src/metadata/model.ts';
+import type { AlterIsr } from '../../../src/metadata/operations.ts';
+import type { MetadataTester } from '../metadata-tester.ts';
+import { createTester, TIME } from '../metadata-tester.ts';
 
 const test = suite('metadata: alter ISR');
 

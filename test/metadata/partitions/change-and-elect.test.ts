@@ -1,12 +1,12 @@
 /** How the control plane changes one partition: tables worked out by hand from `PartitionChangeBuilder`. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { NEWEST_RULES } from '../../../src/base/versions/rules.js';
-import type { Election } from '../../../src/metadata/partitions/elections.js';
-import type { PartitionInfo } from '../../../src/metadata/model.js';
-import type { PartitionTarget } from '../../../src/metadata/partitions/change-and-elect.js';
-import { changeAndElect } from '../../../src/metadata/partitions/change-and-elect.js';
-import { reassigned, reverted, withIsr } from '../../../src/metadata/partitions/reassignment.js';
+import { NEWEST_RULES } from '../../../src/base/versions/rules.ts';
+import type { Election } from '../../../src/metadata/partitions/elections.ts';
+import type { PartitionInfo } from '../../../src/metadata/model.ts';
+import type { PartitionTarget } from '../../../src/metadata/partitions/change-and-elect.ts';
+import { changeAndElect } from '../../../src/metadata/partitions/change-and-elect.ts';
+import { reassigned, reverted, withIsr } from '../../../src/metadata/partitions/reassignment.ts';
 
 const test = suite('metadata: change and elect');
 

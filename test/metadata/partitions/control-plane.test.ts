@@ -6,13 +6,13 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ClusterMetadata, PartitionInfo } from '../../../src/metadata/model.js';
-import { canonicalJson } from '../../../src/consensus/state-machine/canonical-json.js';
-import { createTester } from '../metadata-tester.js';
-import type { AnyOperation } from '../naive-model.js';
-import { NaiveMetadata } from '../naive-model.js';
-import { placedIn } from '../placement/defects.js';
-import { runsOf } from '../../support/in-full.js';
+import type { ClusterMetadata, PartitionInfo } from '../../../src/metadata/model.ts';
+import { canonicalJson } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { createTester } from '../metadata-tester.ts';
+import type { AnyOperation } from '../naive-model.ts';
+import { NaiveMetadata } from '../naive-model.ts';
+import { placedIn } from '../placement/defects.ts';
+import { runsOf } from '../../support/in-full.ts';
 
 const test = suite('metadata: control plane');
 

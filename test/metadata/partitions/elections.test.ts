@@ -1,10 +1,10 @@
 /** Requested elections: their partitions, their kind, and how many fit into one operation. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { PartitionInfo } from '../../../src/metadata/model.js';
-import type { ElectionKind } from '../../../src/metadata/operations.js';
-import type { MetadataTester } from '../metadata-tester.js';
-import { createTester } from '../metadata-tester.js';
+import type { PartitionInfo } from '../../../src/metadata/model.ts';
+import type { ElectionKind } from '../../../src/metadata/operations.ts';
+import type { MetadataTester } from '../metadata-tester.ts';
+import { createTester } from '../metadata-tester.ts';
 
 const test = suite('metadata: elections');
 

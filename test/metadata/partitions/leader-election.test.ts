@@ -1,9 +1,9 @@
 /** Elections of leaders: tables worked out by hand from the rules of Kafka's controller. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { emptyImage } from '../../../src/metadata/image.js';
-import { type Election, electionOf, electLeader } from '../../../src/metadata/partitions/elections.js';
-import { defaultTopicConfig } from '../../../src/metadata/model.js';
+import { emptyImage } from '../../../src/metadata/image.ts';
+import { type Election, electionOf, electLeader } from '../../../src/metadata/partitions/elections.ts';
+import { defaultTopicConfig } from '../../../src/metadata/model.ts';
 
 const test = suite('metadata: leader election');
 

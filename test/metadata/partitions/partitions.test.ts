@@ -1,10 +1,10 @@
 /** Partitions: creation one by one and in batches, leaders, ISR, replica lists, and the general update. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { PartitionInfo } from '../../../src/metadata/model.js';
-import { isInIsr, isLeader, isReplica, partitionId } from '../../../src/metadata/model.js';
-import type { MetadataTester } from '../metadata-tester.js';
-import { createTester, TIME } from '../metadata-tester.js';
+import type { PartitionInfo } from '../../../src/metadata/model.ts';
+import { isInIsr, isLeader, isReplica, partitionId } from '../../../src/metadata/model.ts';
+import type { MetadataTester } from '../metadata-tester.ts';
+import { createTester, TIME } from '../metadata-tester.ts';
 
 const test = suite('metadata: partitions');
 

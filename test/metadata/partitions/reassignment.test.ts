@@ -1,14 +1,14 @@
 /** The replica lists of a partition that moves, worked out by hand from KIP-455. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { NEWEST_RULES } from '../../../src/base/versions/rules.js';
-import type { Assignment } from '../../../src/metadata/partitions/reassignment.js';
+import { NEWEST_RULES } from '../../../src/base/versions/rules.ts';
+import type { Assignment } from '../../../src/metadata/partitions/reassignment.ts';
 import {
   completed as completedUnder,
   isReassigning,
   reassigned,
   reverted,
-} from '../../../src/metadata/partitions/reassignment.js';
+} from '../../../src/metadata/partitions/reassignment.ts';
 
 const test = suite('metadata: reassignment');
 

@@ -1,9 +1,9 @@
 /** Reassignments as operations: started, listed, completed by reports, changed, cancelled, and several at once. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { PartitionInfo } from '../../../src/metadata/model.js';
-import type { MetadataTester } from '../metadata-tester.js';
-import { createTester, encodeJson } from '../metadata-tester.js';
+import type { PartitionInfo } from '../../../src/metadata/model.ts';
+import type { MetadataTester } from '../metadata-tester.ts';
+import { createTester, encodeJson } from '../metadata-tester.ts';
 
 const test = suite('metadata: reassignments');
 

@@ -1,7 +1,7 @@
 /** The balance report, on layouts whose numbers are counted by hand. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createCluster } from './clusters.js';
+import { createCluster } from './clusters.ts';
 
 const test = suite('balance');
 

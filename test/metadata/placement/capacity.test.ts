@@ -3,10 +3,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { BrokerInfo, BrokerResources } from '../../../src/metadata/model.js';
-import { countRoom, weighBrokers } from '../../../src/metadata/placement/capacity.js';
-import { encodeJson } from '../metadata-tester.js';
-import { createCluster } from './clusters.js';
+import type { BrokerInfo, BrokerResources } from '../../../src/metadata/model.ts';
+import { countRoom, weighBrokers } from '../../../src/metadata/placement/capacity.ts';
+import { encodeJson } from '../metadata-tester.ts';
+import { createCluster } from './clusters.ts';
 
 const test = suite('capacity');
 

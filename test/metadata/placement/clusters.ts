@@ -1,7 +1,7 @@
 /** Clusters for the tests of placement, as state machines: racks of brokers, with statuses and resources. */
-import type { BrokerInfo, BrokerResources, BrokerStatus } from '../../../src/metadata/model.js';
-import type { MetadataTester } from '../metadata-tester.js';
-import { createTester } from '../metadata-tester.js';
+import type { BrokerInfo, BrokerResources, BrokerStatus } from '../../../src/metadata/model.ts';
+import type { MetadataTester } from '../metadata-tester.ts';
+import { createTester } from '../metadata-tester.ts';
 
 export interface PlannedBroker {
   readonly id: number;

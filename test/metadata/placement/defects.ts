@@ -2,8 +2,8 @@
  * Properties of every partition that a rack-aware strategy places. The check repeats none of the strategy's steps. The
  * tests of placement and the model of all operations use it.
  */
-import type { BrokerInfo, PartitionInfo } from '../../../src/metadata/model.js';
-import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
+import type { BrokerInfo, PartitionInfo } from '../../../src/metadata/model.ts';
+import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
 
 type PlacedBroker = Pick<BrokerInfo, 'id' | 'rack' | 'status'>;
 

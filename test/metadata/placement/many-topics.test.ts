@@ -6,14 +6,14 @@
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { balanceLeaders } from '../../../src/metadata/controller/elections.js';
-import { parseKafkaTopics, type RequestedTopic } from '../../../src/metadata/formats/parse-kafka-topics.js';
-import type { Operation, Strategy } from '../../../src/metadata/model.js';
-import { MANY_TOPICS } from '../../support/kafka/many-topics.js';
-import type { MetadataTester } from '../metadata-tester.js';
-import { encodeJson } from '../metadata-tester.js';
-import { countsOf, createCluster, inRacks, rangeOf, usableOf } from './clusters.js';
-import { defectOf } from './defects.js';
+import { balanceLeaders } from '../../../src/metadata/controller/elections.ts';
+import { parseKafkaTopics, type RequestedTopic } from '../../../src/metadata/formats/parse-kafka-topics.ts';
+import type { Operation, Strategy } from '../../../src/metadata/model.ts';
+import { MANY_TOPICS } from '../../support/kafka/many-topics.ts';
+import type { MetadataTester } from '../metadata-tester.ts';
+import { encodeJson } from '../metadata-tester.ts';
+import { countsOf, createCluster, inRacks, rangeOf, usableOf } from './clusters.ts';
+import { defectOf } from './defects.ts';
 
 const test = suite('topics');
 

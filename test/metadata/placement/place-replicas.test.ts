@@ -5,15 +5,15 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { defaultTopicConfig } from '../../../src/metadata/model.js';
-import type { PlacementRequest } from '../../../src/metadata/placement/place-replicas.js';
-import { placeReplicas } from '../../../src/metadata/placement/place-replicas.js';
-import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import type { MetadataTester } from '../metadata-tester.js';
-import type { PlannedBroker } from './clusters.js';
-import { createCluster, inRacks, usableOf } from './clusters.js';
-import { defectOf } from './defects.js';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { defaultTopicConfig } from '../../../src/metadata/model.ts';
+import type { PlacementRequest } from '../../../src/metadata/placement/place-replicas.ts';
+import { placeReplicas } from '../../../src/metadata/placement/place-replicas.ts';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import type { MetadataTester } from '../metadata-tester.ts';
+import type { PlannedBroker } from './clusters.ts';
+import { createCluster, inRacks, usableOf } from './clusters.ts';
+import { defectOf } from './defects.ts';
 
 const test = suite('placement');
 

@@ -4,11 +4,11 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { BrokerResources, NewTopic } from '../../../src/metadata/model.js';
-import type { MetadataTester } from '../metadata-tester.js';
-import { encodeJson } from '../metadata-tester.js';
-import { createCluster, countsOf, inRacks, rangeOf, usableOf } from './clusters.js';
-import { defectOf } from './defects.js';
+import type { BrokerResources, NewTopic } from '../../../src/metadata/model.ts';
+import type { MetadataTester } from '../metadata-tester.ts';
+import { encodeJson } from '../metadata-tester.ts';
+import { createCluster, countsOf, inRacks, rangeOf, usableOf } from './clusters.ts';
+import { defectOf } from './defects.ts';
 
 const test = suite('placement by resources');
 

@@ -5,7 +5,7 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RisingQueue } from '../../../src/metadata/placement/rising-queue.js';
+import { RisingQueue } from '../../../src/metadata/placement/rising-queue.ts';
 
 const test = suite('rising queue');
 

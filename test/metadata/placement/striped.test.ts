@@ -5,9 +5,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { BrokerInfo } from '../../../src/metadata/model.js';
-import type { Draw } from '../../../src/metadata/placement/draw.js';
-import { placeStriped } from '../../../src/metadata/placement/striped.js';
+import type { BrokerInfo } from '../../../src/metadata/model.ts';
+import type { Draw } from '../../../src/metadata/placement/draw.ts';
+import { placeStriped } from '../../../src/metadata/placement/striped.ts';
 
 const test = suite('striped placement');
 

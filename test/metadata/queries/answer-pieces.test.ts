@@ -1,10 +1,10 @@
 /** Long answers in pieces. Together they equal the whole answer of a query, all from one moment. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { answerInPieces, CollectedResult, type ResultPiece } from '../../../src/metadata/queries/result-pieces.js';
-import type { ClusterMetadata } from '../../../src/metadata/model.js';
-import { createTester, type MetadataTester } from '../metadata-tester.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { answerInPieces, CollectedResult, type ResultPiece } from '../../../src/metadata/queries/result-pieces.ts';
+import type { ClusterMetadata } from '../../../src/metadata/model.ts';
+import { createTester, type MetadataTester } from '../metadata-tester.ts';
 
 const test = suite('metadata: answers in pieces');
 

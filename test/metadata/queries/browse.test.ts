@@ -1,7 +1,7 @@
 /** Pages of brokers, topics and partitions: their rows, the total, and which partitions count as problems. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { InputReader } from '../../../src/metadata/input-reader.js';
+import { InputReader } from '../../../src/metadata/input-reader.ts';
 import {
   browse,
   type BrowsedBroker,
@@ -9,8 +9,8 @@ import {
   type BrowsedTopic,
   type BrowseFields,
   type BrowsePage,
-} from '../../../src/metadata/queries/browse.js';
-import { createTester, type MetadataTester } from '../metadata-tester.js';
+} from '../../../src/metadata/queries/browse.ts';
+import { createTester, type MetadataTester } from '../metadata-tester.ts';
 
 const test = suite('metadata: browse');
 

@@ -1,10 +1,10 @@
 /** The query `changed_since`, and the metadata that the host keeps from its answers. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { applyChanges, NOTHING_KNOWN, type KnownMetadata } from '../../../src/cluster/kafka/waits/known-metadata.js';
-import type { ChangedSince } from '../../../src/metadata/queries/changed-since.js';
-import { Publisher } from '../../../src/metadata/watching/publisher.js';
-import { SimulatedMetadata } from '../../../src/simulation/replication/simulated-metadata.js';
+import { applyChanges, NOTHING_KNOWN, type KnownMetadata } from '../../../src/cluster/kafka/waits/known-metadata.ts';
+import type { ChangedSince } from '../../../src/metadata/queries/changed-since.ts';
+import { Publisher } from '../../../src/metadata/watching/publisher.ts';
+import { SimulatedMetadata } from '../../../src/simulation/replication/simulated-metadata.ts';
 
 const test = suite('metadata: changed_since');
 

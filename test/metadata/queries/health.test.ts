@@ -5,11 +5,11 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { healthOf, type MetadataHealth, type MetadataReason } from '../../../src/metadata/queries/health.js';
-import { atOnce } from '../../../src/metadata/long-work.js';
-import { emptyImage, PARTITIONS_PER_CHUNK, TopicRecord, type Image } from '../../../src/metadata/image.js';
-import { defaultTopicConfig, type ClusterMetadata, type PartitionInfo } from '../../../src/metadata/model.js';
-import { createTester } from '../metadata-tester.js';
+import { healthOf, type MetadataHealth, type MetadataReason } from '../../../src/metadata/queries/health.ts';
+import { atOnce } from '../../../src/metadata/long-work.ts';
+import { emptyImage, PARTITIONS_PER_CHUNK, TopicRecord, type Image } from '../../../src/metadata/image.ts';
+import { defaultTopicConfig, type ClusterMetadata, type PartitionInfo } from '../../../src/metadata/model.ts';
+import { createTester } from '../metadata-tester.ts';
 
 const test = suite('metadata: health');
 

@@ -1,8 +1,8 @@
 /** Changes of settings, and a topic to apply them to. */
 import * as assert from 'uvu/assert';
-import type { ConfigChange, TopicConfig, TopicInfo } from '../../../src/metadata/model.js';
-import type { MetadataTester } from '../metadata-tester.js';
-import { createTester, TIME } from '../metadata-tester.js';
+import type { ConfigChange, TopicConfig, TopicInfo } from '../../../src/metadata/model.ts';
+import type { MetadataTester } from '../metadata-tester.ts';
+import { createTester, TIME } from '../metadata-tester.ts';
 
 export const set = (key: string, value: string): ConfigChange => ({ key, op: 'set', value });
 export const unset = (key: string): ConfigChange => ({ key, op: 'delete' });

@@ -2,10 +2,10 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../../src/base/errors/errors.js';
-import { changedSettingsOf, kafkaSettingsOf, topicConfigOf } from '../../../src/metadata/settings/kafka-settings.js';
-import { defaultTopicConfig } from '../../../src/metadata/model.js';
-import { TOPIC_SETTINGS } from '../../../src/metadata/settings/topic-settings.js';
+import { ClusterError } from '../../../src/base/errors/errors.ts';
+import { changedSettingsOf, kafkaSettingsOf, topicConfigOf } from '../../../src/metadata/settings/kafka-settings.ts';
+import { defaultTopicConfig } from '../../../src/metadata/model.ts';
+import { TOPIC_SETTINGS } from '../../../src/metadata/settings/topic-settings.ts';
 
 const test = suite('metadata: Kafka settings');
 

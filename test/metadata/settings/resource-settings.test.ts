@@ -1,12 +1,12 @@
 /** The settings of brokers and clients in the metadata: how they change, where they are stored, and who learns them. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { stepsToImage } from '../../../src/metadata/watching/image-steps.js';
-import { ViewDraft } from '../../../src/metadata/watching/view-draft.js';
-import { ViewImage } from '../../../src/metadata/watching/view-image.js';
-import { createTester } from '../metadata-tester.js';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { stepsToImage } from '../../../src/metadata/watching/image-steps.ts';
+import { ViewDraft } from '../../../src/metadata/watching/view-draft.ts';
+import { ViewImage } from '../../../src/metadata/watching/view-image.ts';
+import { createTester } from '../metadata-tester.ts';
 
 const test = suite('settings of brokers and clients');
 const client = { kind: 'client', name: 'reports' } as const;

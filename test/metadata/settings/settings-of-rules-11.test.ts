@@ -1,18 +1,18 @@
 /** What version 11 of the rules changed for topics and their settings, and that earlier entries keep their results. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packPayloads } from '../../../src/consensus/raft/entries.js';
-import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { sealEnvelope, sealOpening, sealRules } from '../../../src/consensus/state-machine/envelope.js';
-import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import { sessionOfUuid } from '../../../src/consensus/state-machine/request-id.js';
-import { must } from '../../../src/base/errors/assert.js';
-import { findTopic, listPartitionsOf, type Image } from '../../../src/metadata/image.js';
-import { kafkaSettingsOf, topicConfigOf } from '../../../src/metadata/settings/kafka-settings.js';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import type { TopicInfo } from '../../../src/metadata/model.js';
-import { alter, set, testerWith, unset } from './config-changes.js';
-import { encodeJson } from '../metadata-tester.js';
+import { packPayloads } from '../../../src/consensus/raft/entries.ts';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { sealEnvelope, sealOpening, sealRules } from '../../../src/consensus/state-machine/envelope.ts';
+import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import { sessionOfUuid } from '../../../src/consensus/state-machine/request-id.ts';
+import { must } from '../../../src/base/errors/assert.ts';
+import { findTopic, listPartitionsOf, type Image } from '../../../src/metadata/image.ts';
+import { kafkaSettingsOf, topicConfigOf } from '../../../src/metadata/settings/kafka-settings.ts';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import type { TopicInfo } from '../../../src/metadata/model.ts';
+import { alter, set, testerWith, unset } from './config-changes.ts';
+import { encodeJson } from '../metadata-tester.ts';
 
 const test = suite('topics under rules 11');
 

@@ -1,9 +1,9 @@
 /** Combinations of settings that Kafka refuses, whichever operation creates them. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ConfigChange, TopicConfig } from '../../../src/metadata/model.js';
-import { alter, complaint, set, subtract, testerWith, unset } from './config-changes.js';
-import { createTester } from '../metadata-tester.js';
+import type { ConfigChange, TopicConfig } from '../../../src/metadata/model.ts';
+import { alter, complaint, set, subtract, testerWith, unset } from './config-changes.ts';
+import { createTester } from '../metadata-tester.ts';
 
 const test = suite('metadata: topic config rules');
 

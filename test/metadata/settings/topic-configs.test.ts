@@ -1,13 +1,13 @@
 /** Changes of a topic's settings: incremental by Kafka's names, or merged in Conclave's own form. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { changedSettingsOf } from '../../../src/metadata/settings/kafka-settings.js';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import type { ConfigChange, TopicConfig, TopicInfo } from '../../../src/metadata/model.js';
-import { defaultTopicConfig } from '../../../src/metadata/model.js';
-import { alter, append, complaint, set, subtract, testerWith, unset } from './config-changes.js';
-import { encodeJson, TIME } from '../metadata-tester.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { changedSettingsOf } from '../../../src/metadata/settings/kafka-settings.ts';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import type { ConfigChange, TopicConfig, TopicInfo } from '../../../src/metadata/model.ts';
+import { defaultTopicConfig } from '../../../src/metadata/model.ts';
+import { alter, append, complaint, set, subtract, testerWith, unset } from './config-changes.ts';
+import { encodeJson, TIME } from '../metadata-tester.ts';
 
 const test = suite('metadata: topic configs');
 

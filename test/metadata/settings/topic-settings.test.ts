@@ -2,10 +2,10 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { defaultTopicConfig } from '../../../src/metadata/model.js';
-import { allowedValues, canonicalText } from '../../../src/metadata/settings/setting-values.js';
-import { TOPIC_SETTINGS, TYPED_FIELDS, unknownSetting } from '../../../src/metadata/settings/topic-settings.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { defaultTopicConfig } from '../../../src/metadata/model.ts';
+import { allowedValues, canonicalText } from '../../../src/metadata/settings/setting-values.ts';
+import { TOPIC_SETTINGS, TYPED_FIELDS, unknownSetting } from '../../../src/metadata/settings/topic-settings.ts';
 
 const test = suite('metadata: topic settings');
 

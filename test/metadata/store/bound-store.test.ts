@@ -1,10 +1,10 @@
 /** A store bound to one node: its writes go only to that node, and only while it leads. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { clientLimits } from '../../../src/consensus/client/limits.js';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import { rejection, withBench } from '../../consensus/client/client-suite.js';
+import { clientLimits } from '../../../src/consensus/client/limits.ts';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import { rejection, withBench } from '../../consensus/client/client-suite.ts';
 
 const test = suite('a store bound to a node');
 

@@ -1,8 +1,8 @@
 /** The lag of consumer groups, computed from their committed offsets and the ends of the partitions. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { consumerGroups, type FindEnds } from '../../../src/metadata/store/consumer-groups.js';
-import type { GroupDescription } from '../../../src/index.js';
+import { consumerGroups, type FindEnds } from '../../../src/metadata/store/consumer-groups.ts';
+import type { GroupDescription } from '../../../src/index.ts';
 
 const test = suite('lag of consumer groups');
 

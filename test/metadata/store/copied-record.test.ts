@@ -1,7 +1,7 @@
 /** A record that is written to another cluster than the one from which it was read. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withCluster } from '../../support/clusters.js';
+import { withCluster } from '../../support/clusters.ts';
 
 test('its refusal says how to copy it, and that of an outdated record does not', () =>
   withCluster('a copy', { nodes: 1 }, async (cluster) => {

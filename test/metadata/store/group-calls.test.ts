@@ -1,10 +1,10 @@
 /** Group calls of a client: what they wait for, and the error when it does not happen in time. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import { rejection, withBench, type Bench } from '../../consensus/client/client-suite.js';
-import type { FakeNode } from '../../consensus/client/fake-node.js';
+import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import { rejection, withBench, type Bench } from '../../consensus/client/client-suite.ts';
+import type { FakeNode } from '../../consensus/client/fake-node.ts';
 
 const test = suite('group calls');
 

@@ -1,9 +1,9 @@
 /** Hostile arguments to the metadata store, over a node that commits at once. They never reach the log. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { MetadataStore } from '../../../src/metadata/store/metadata-store.js';
-import type { ErrorCode } from '../../../src/base/errors/errors.js';
-import { ledNode, rejection, withBench } from '../../consensus/client/client-suite.js';
+import type { MetadataStore } from '../../../src/metadata/store/metadata-store.ts';
+import type { ErrorCode } from '../../../src/base/errors/errors.ts';
+import { ledNode, rejection, withBench } from '../../consensus/client/client-suite.ts';
 
 const test = suite('metadata store: hostile calls');
 

@@ -1,8 +1,8 @@
 /** A known argument is applied, and an unknown one is refused by name. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { MetadataStore } from '../../../src/metadata/store/metadata-store.js';
-import { ledNode, rejection, storeWithBrokers, withBench } from '../../consensus/client/client-suite.js';
+import type { MetadataStore } from '../../../src/metadata/store/metadata-store.ts';
+import { ledNode, rejection, storeWithBrokers, withBench } from '../../consensus/client/client-suite.ts';
 
 const test = suite('known arguments');
 

@@ -4,8 +4,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { PartitionInfo } from '../../../src/metadata/model.js';
-import { ledNode, rejection, storeWithBrokers, withBench } from '../../consensus/client/client-suite.js';
+import type { PartitionInfo } from '../../../src/metadata/model.ts';
+import { ledNode, rejection, storeWithBrokers, withBench } from '../../consensus/client/client-suite.ts';
 
 const test = suite('metadata store');
 

@@ -1,11 +1,11 @@
 /** Every answer is the same after it was packed for another thread. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { toResultRuns } from '../../../src/consensus/state-machine/result-runs.js';
-import { rejected, type OperationResult } from '../../../src/metadata/operation-result.js';
-import type { ListedResults } from '../../../src/consensus/ports/messages.js';
-import { packedIfMany, unpackResults, type PackedRecordResults } from '../../../src/metadata/store/packed-results.js';
-import { createTester } from '../metadata-tester.js';
+import { toResultRuns } from '../../../src/consensus/state-machine/result-runs.ts';
+import { rejected, type OperationResult } from '../../../src/metadata/operation-result.ts';
+import type { ListedResults } from '../../../src/consensus/ports/messages.ts';
+import { packedIfMany, unpackResults, type PackedRecordResults } from '../../../src/metadata/store/packed-results.ts';
+import { createTester } from '../metadata-tester.ts';
 
 /** Returns the number of answers that were cloned as objects. */
 function assertReceived(message: ListedResults): number {

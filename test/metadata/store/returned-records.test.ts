@@ -1,12 +1,12 @@
 /** The fields of returned records are valid in arguments. One that the caller wrote without effect is refused. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { readKafkaTopics, writeKafkaTopics } from '../../../src/metadata/formats/kafka-topics.js';
-import type { BrowsedBroker, BrowsePage } from '../../../src/metadata/queries/browse.js';
-import { pickForTopic, plainCopy } from '../../../src/metadata/store/arguments.js';
-import { OPERATIONS } from '../../../src/metadata/store/known-arguments.js';
-import { storeWithBrokers, withBench } from '../../consensus/client/client-suite.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { readKafkaTopics, writeKafkaTopics } from '../../../src/metadata/formats/kafka-topics.ts';
+import type { BrowsedBroker, BrowsePage } from '../../../src/metadata/queries/browse.ts';
+import { pickForTopic, plainCopy } from '../../../src/metadata/store/arguments.ts';
+import { OPERATIONS } from '../../../src/metadata/store/known-arguments.ts';
+import { storeWithBrokers, withBench } from '../../consensus/client/client-suite.ts';
 
 const test = suite('returned records');
 

@@ -1,8 +1,8 @@
 /** Several topics in one call, incremental settings, and calls that only validate, over a node that commits at once. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../../src/base/errors/errors.js';
-import { ledNode, rejection, storeWithBrokers, withBench } from '../../consensus/client/client-suite.js';
+import { ClusterError } from '../../../src/base/errors/errors.ts';
+import { ledNode, rejection, storeWithBrokers, withBench } from '../../consensus/client/client-suite.ts';
 
 const test = suite('topic calls');
 

@@ -1,12 +1,12 @@
 /** A view is never older than the answers that its store has returned: calls wait for the view. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { leaderChange } from '../watching/replica.js';
-import { eventually } from '../../support/deadline.js';
-import { rejection, withBench } from '../../consensus/client/client-suite.js';
-import { answerAt, epochIn, isSettled, register, viewOf } from './viewing-suite.js';
-import { leading } from './watching-suite.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { leaderChange } from '../watching/replica.ts';
+import { eventually } from '../../support/deadline.ts';
+import { rejection, withBench } from '../../consensus/client/client-suite.ts';
+import { answerAt, epochIn, isSettled, register, viewOf } from './viewing-suite.ts';
+import { leading } from './watching-suite.ts';
 
 const test = suite('calls of a store with a view');
 

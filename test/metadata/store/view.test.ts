@@ -2,11 +2,11 @@
 import { getEventListeners } from 'node:events';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { leaderChange, topic } from '../watching/replica.js';
-import { eventually } from '../../support/deadline.js';
-import { rejection, withBench } from '../../consensus/client/client-suite.js';
-import { answerAt, epochIn, isSettled, register, viewOf } from './viewing-suite.js';
-import { begun, leading } from './watching-suite.js';
+import { leaderChange, topic } from '../watching/replica.ts';
+import { eventually } from '../../support/deadline.ts';
+import { rejection, withBench } from '../../consensus/client/client-suite.ts';
+import { answerAt, epochIn, isSettled, register, viewOf } from './viewing-suite.ts';
+import { begun, leading } from './watching-suite.ts';
 
 const test = suite('views');
 

@@ -2,12 +2,12 @@
  * Setup for tests of views, in addition to that for watches: views of fake nodes, and calls that the test answers
  * itself.
  */
-import { must } from '../../../src/base/errors/assert.js';
-import type { MetadataStore } from '../../../src/metadata/store/metadata-store.js';
-import type { MetadataView } from '../../../src/metadata/store/metadata-view.js';
-import { withDeadline } from '../../support/deadline.js';
-import type { Bench } from '../../consensus/client/client-suite.js';
-import type { FakeNode } from '../../consensus/client/fake-node.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { MetadataStore } from '../../../src/metadata/store/metadata-store.ts';
+import type { MetadataView } from '../../../src/metadata/store/metadata-view.ts';
+import { withDeadline } from '../../support/deadline.ts';
+import type { Bench } from '../../consensus/client/client-suite.ts';
+import type { FakeNode } from '../../consensus/client/fake-node.ts';
 
 export const epochIn = (view: MetadataView): number | undefined => view.getPartition('t', 0)?.leaderEpoch;
 

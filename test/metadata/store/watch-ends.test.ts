@@ -2,10 +2,10 @@
 import { getEventListeners } from 'node:events';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { watchLimits } from '../../../src/metadata/watching/limits.js';
-import { eventually } from '../../support/deadline.js';
-import { rejection, withBench } from '../../consensus/client/client-suite.js';
-import { begun, change, iteratorOf, leading, read, watchNow, isDone } from './watching-suite.js';
+import { watchLimits } from '../../../src/metadata/watching/limits.ts';
+import { eventually } from '../../support/deadline.ts';
+import { rejection, withBench } from '../../consensus/client/client-suite.ts';
+import { begun, change, iteratorOf, leading, read, watchNow, isDone } from './watching-suite.ts';
 
 const test = suite('ends of watches');
 

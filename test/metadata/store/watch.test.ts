@@ -1,10 +1,10 @@
 /** Watches: where they begin, and that they neither miss nor repeat a change, whichever node provides it. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { watchLimits } from '../../../src/metadata/watching/limits.js';
-import { eventually } from '../../support/deadline.js';
-import { withBench } from '../../consensus/client/client-suite.js';
-import { begun, change, iteratorOf, leading, read, upTo, watchNow } from './watching-suite.js';
+import { watchLimits } from '../../../src/metadata/watching/limits.ts';
+import { eventually } from '../../support/deadline.ts';
+import { withBench } from '../../consensus/client/client-suite.ts';
+import { begun, change, iteratorOf, leading, read, upTo, watchNow } from './watching-suite.ts';
 
 const test = suite('watches');
 

@@ -1,9 +1,9 @@
 /** Setup for tests of watches and views: fake nodes whose stores publish the changes that the test applies. */
-import type { MetadataStore } from '../../../src/metadata/store/metadata-store.js';
-import { leaderChange, registration, topic } from '../watching/replica.js';
-import { withDeadline } from '../../support/deadline.js';
-import type { Bench } from '../../consensus/client/client-suite.js';
-import type { FakeNode } from '../../consensus/client/fake-node.js';
+import type { MetadataStore } from '../../../src/metadata/store/metadata-store.ts';
+import { leaderChange, registration, topic } from '../watching/replica.ts';
+import { withDeadline } from '../../support/deadline.ts';
+import type { Bench } from '../../consensus/client/client-suite.ts';
+import type { FakeNode } from '../../consensus/client/fake-node.ts';
 
 type Items = ReturnType<MetadataStore['watch']>;
 export type Iterator = AsyncIterator<{ index: number }, unknown>;

@@ -1,7 +1,7 @@
 /** The ring of changes: which ones are kept, from which index a reader can continue, and which are gone. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ChangeRing } from '../../../src/metadata/watching/change-ring.js';
+import { ChangeRing } from '../../../src/metadata/watching/change-ring.ts';
 
 interface Sized {
   readonly size: number;

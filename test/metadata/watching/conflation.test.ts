@@ -5,16 +5,16 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { partitionId } from '../../../src/metadata/model.js';
-import type { ClusterMetadata } from '../../../src/metadata/model.js';
-import { watchLimits } from '../../../src/metadata/watching/limits.js';
-import { readSteps } from '../../../src/metadata/watching/posted-image.js';
-import { ViewDraft } from '../../../src/metadata/watching/view-draft.js';
-import { ViewImage } from '../../../src/metadata/watching/view-image.js';
-import { canonicalJson } from '../../../src/consensus/state-machine/canonical-json.js';
-import { anyHistory } from '../arbitrary-operations.js';
-import { leaderChange, registration, Replica, topic } from './replica.js';
-import type { Posted } from './replica.js';
+import { partitionId } from '../../../src/metadata/model.ts';
+import type { ClusterMetadata } from '../../../src/metadata/model.ts';
+import { watchLimits } from '../../../src/metadata/watching/limits.ts';
+import { readSteps } from '../../../src/metadata/watching/posted-image.ts';
+import { ViewDraft } from '../../../src/metadata/watching/view-draft.ts';
+import { ViewImage } from '../../../src/metadata/watching/view-image.ts';
+import { canonicalJson } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { anyHistory } from '../arbitrary-operations.ts';
+import { leaderChange, registration, Replica, topic } from './replica.ts';
+import type { Posted } from './replica.ts';
 
 type Records = Pick<ClusterMetadata, 'brokers' | 'topics' | 'partitions'>;
 

@@ -2,15 +2,15 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import type { MetadataChange, MetadataEvent } from '../../../src/metadata/metadata-change.js';
-import { changeOf, keepChange, sizeOfChange } from '../../../src/metadata/watching/kept-change.js';
-import { RecordPacker } from '../../../src/metadata/watching/packed-records.js';
-import type { WatchedChange } from '../../../src/metadata/watching/posted-changes.js';
-import { packChanges, readChanges } from '../../../src/metadata/watching/posted-changes.js';
-import { anyHistory } from '../arbitrary-operations.js';
-import { createTester } from '../metadata-tester.js';
-import type { MetadataTester } from '../metadata-tester.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { MetadataChange, MetadataEvent } from '../../../src/metadata/metadata-change.ts';
+import { changeOf, keepChange, sizeOfChange } from '../../../src/metadata/watching/kept-change.ts';
+import { RecordPacker } from '../../../src/metadata/watching/packed-records.ts';
+import type { WatchedChange } from '../../../src/metadata/watching/posted-changes.ts';
+import { packChanges, readChanges } from '../../../src/metadata/watching/posted-changes.ts';
+import { anyHistory } from '../arbitrary-operations.ts';
+import { createTester } from '../metadata-tester.ts';
+import type { MetadataTester } from '../metadata-tester.ts';
 
 const test = suite('metadata: posted changes');
 

@@ -1,10 +1,10 @@
 /** The messages of a metadata-store to subscribers of its changes: their order, their credit, and their first index. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { watchLimits } from '../../../src/metadata/watching/limits.js';
-import { readChanges } from '../../../src/metadata/watching/posted-changes.js';
-import { leaderChange, registration, Replica, topic } from './replica.js';
-import type { Posted } from './replica.js';
+import { watchLimits } from '../../../src/metadata/watching/limits.ts';
+import { readChanges } from '../../../src/metadata/watching/posted-changes.ts';
+import { leaderChange, registration, Replica, topic } from './replica.ts';
+import type { Posted } from './replica.ts';
 
 const test = suite('metadata: publisher of changes');
 

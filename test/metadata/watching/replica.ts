@@ -2,11 +2,11 @@
  * A metadata machine and its publisher, as in a metadata-store, with the messages that they posted as a host receives
  * them.
  */
-import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { createMetadataMachine, type MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import type { StoreToSubscriber, SubscriberToStore } from '../../../src/metadata/watching/messages.js';
-import { Publisher } from '../../../src/metadata/watching/publisher.js';
-import { encodeJson } from '../metadata-tester.js';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { createMetadataMachine, type MetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import type { StoreToSubscriber, SubscriberToStore } from '../../../src/metadata/watching/messages.ts';
+import { Publisher } from '../../../src/metadata/watching/publisher.ts';
+import { encodeJson } from '../metadata-tester.ts';
 
 export type Posted<Kind extends StoreToSubscriber['kind']> = Extract<StoreToSubscriber, { readonly kind: Kind }>;
 

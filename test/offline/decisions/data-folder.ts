@@ -1,22 +1,22 @@
 /** A stopped cluster's data folder, written by the shipped storage from a short description of each node. */
-import { packConfiguration } from '../../../src/consensus/raft/configuration.js';
-import { packPayloads, type EntryRun } from '../../../src/consensus/raft/entries.js';
-import type { Configuration, Member } from '../../../src/consensus/raft/messages.js';
-import { sealRules } from '../../../src/consensus/state-machine/envelope.js';
-import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
-import { makeNodeFolder, writeClusterFile } from '../../../src/consensus/storage/data-folder.js';
-import { readDiskFile, type Disk } from '../../../src/consensus/storage/disk.js';
-import { createLogFiles, openLogFiles } from '../../../src/consensus/storage/log-files.js';
-import { scanLogFiles } from '../../../src/consensus/storage/log-scan.js';
-import { must } from '../../../src/base/errors/assert.js';
-import { saveContent } from '../../../src/offline/copy-snapshot.js';
-import { contentOf, openCluster, readStoredNode, type StoredCluster } from '../../../src/offline/stored-cluster.js';
-import { startingState, type OwnMachine } from '../../../src/offline/stored-state.js';
-import { changesDisk, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
-import { allSurvives, nothingSurvives, type Survival } from '../../../src/simulation/disk/survival.js';
-import { NEWEST_RULES } from '../../../src/base/versions/rules.js';
-import { defineText, entriesOf, textOf } from '../../consensus/node/driven-store.js';
+import { packConfiguration } from '../../../src/consensus/raft/configuration.ts';
+import { packPayloads, type EntryRun } from '../../../src/consensus/raft/entries.ts';
+import type { Configuration, Member } from '../../../src/consensus/raft/messages.ts';
+import { sealRules } from '../../../src/consensus/state-machine/envelope.ts';
+import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.ts';
+import { makeNodeFolder, writeClusterFile } from '../../../src/consensus/storage/data-folder.ts';
+import { readDiskFile, type Disk } from '../../../src/consensus/storage/disk.ts';
+import { createLogFiles, openLogFiles } from '../../../src/consensus/storage/log-files.ts';
+import { scanLogFiles } from '../../../src/consensus/storage/log-scan.ts';
+import { must } from '../../../src/base/errors/assert.ts';
+import { saveContent } from '../../../src/offline/copy-snapshot.ts';
+import { contentOf, openCluster, readStoredNode, type StoredCluster } from '../../../src/offline/stored-cluster.ts';
+import { startingState, type OwnMachine } from '../../../src/offline/stored-state.ts';
+import { changesDisk, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.ts';
+import { allSurvives, nothingSurvives, type Survival } from '../../../src/simulation/disk/survival.ts';
+import { NEWEST_RULES } from '../../../src/base/versions/rules.ts';
+import { defineText, entriesOf, textOf } from '../../consensus/node/driven-store.ts';
 
 export interface NodeFiles {
   /**

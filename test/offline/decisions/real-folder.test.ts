@@ -2,14 +2,14 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createNodeDisk } from '../../../src/consensus/storage/node-disk.js';
-import { recover } from '../../../src/offline/recover.js';
-import { repair } from '../../../src/offline/repair.js';
-import { readStoredState } from '../../../src/offline/stored-state.js';
-import { verifyFolder } from '../../../src/offline/verify-folder.js';
-import { textOf } from '../../consensus/node/driven-store.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { ownMachine, writeCluster } from './data-folder.js';
+import { createNodeDisk } from '../../../src/consensus/storage/node-disk.ts';
+import { recover } from '../../../src/offline/recover.ts';
+import { repair } from '../../../src/offline/repair.ts';
+import { readStoredState } from '../../../src/offline/stored-state.ts';
+import { verifyFolder } from '../../../src/offline/verify-folder.ts';
+import { textOf } from '../../consensus/node/driven-store.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { ownMachine, writeCluster } from './data-folder.ts';
 
 const test = suite('tools on a real folder');
 

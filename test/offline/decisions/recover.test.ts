@@ -2,13 +2,13 @@
 import { throws } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { payloadAt } from '../../../src/consensus/raft/entries.js';
-import { openRules, openUnaddressed } from '../../../src/consensus/state-machine/envelope.js';
-import type { ClusterError } from '../../../src/base/errors/errors.js';
-import { recoverFrom } from '../../../src/offline/recover.js';
-import { contentOf, openForChange } from '../../../src/offline/stored-cluster.js';
-import { NEWEST_RULES } from '../../../src/base/versions/rules.js';
-import { folderOf } from './data-folder.js';
+import { payloadAt } from '../../../src/consensus/raft/entries.ts';
+import { openRules, openUnaddressed } from '../../../src/consensus/state-machine/envelope.ts';
+import type { ClusterError } from '../../../src/base/errors/errors.ts';
+import { recoverFrom } from '../../../src/offline/recover.ts';
+import { contentOf, openForChange } from '../../../src/offline/stored-cluster.ts';
+import { NEWEST_RULES } from '../../../src/base/versions/rules.ts';
+import { folderOf } from './data-folder.ts';
 
 const test = suite('recover');
 

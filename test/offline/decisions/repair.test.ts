@@ -2,9 +2,9 @@
 import { throws } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { repairCluster } from '../../../src/offline/repair.js';
-import { openForChange } from '../../../src/offline/stored-cluster.js';
-import { folderOf, type DataFolder } from './data-folder.js';
+import { repairCluster } from '../../../src/offline/repair.ts';
+import { openForChange } from '../../../src/offline/stored-cluster.ts';
+import { folderOf, type DataFolder } from './data-folder.ts';
 
 const test = suite('repair on a simulated disk');
 

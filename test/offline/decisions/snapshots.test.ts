@@ -2,10 +2,10 @@
 import { throws } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RECOVER_FROM_NODE } from '../../../src/consensus/state-machine/state-difference.js';
-import { compareStoredSnapshots } from '../../../src/offline/compare-snapshots.js';
-import { verifyNodes } from '../../../src/offline/verify-folder.js';
-import { folderOf, type DataFolder, type NodeFiles } from './data-folder.js';
+import { RECOVER_FROM_NODE } from '../../../src/consensus/state-machine/state-difference.ts';
+import { compareStoredSnapshots } from '../../../src/offline/compare-snapshots.ts';
+import { verifyNodes } from '../../../src/offline/verify-folder.ts';
+import { folderOf, type DataFolder, type NodeFiles } from './data-folder.ts';
 
 const test = suite('stored snapshots');
 

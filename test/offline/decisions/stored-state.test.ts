@@ -2,14 +2,14 @@
 import { throws } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
-import { createHashMemory, SharedHashes } from '../../../src/consensus/node/shared-hashes.js';
-import { ResultFile } from '../../../src/consensus/storage/result-file.js';
-import type { ClusterError } from '../../../src/base/errors/errors.js';
-import { createStandIn, readState, type ReplayOptions } from '../../../src/offline/stored-state.js';
-import { createListMachine } from '../../consensus/state-machine/replicated-tester.js';
-import { DrivenStore, textOf } from '../../consensus/node/driven-store.js';
-import { folderOf, ownMachine, type DataFolder } from './data-folder.js';
+import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.ts';
+import { createHashMemory, SharedHashes } from '../../../src/consensus/node/shared-hashes.ts';
+import { ResultFile } from '../../../src/consensus/storage/result-file.ts';
+import type { ClusterError } from '../../../src/base/errors/errors.ts';
+import { createStandIn, readState, type ReplayOptions } from '../../../src/offline/stored-state.ts';
+import { createListMachine } from '../../consensus/state-machine/replicated-tester.ts';
+import { DrivenStore, textOf } from '../../consensus/node/driven-store.ts';
+import { folderOf, ownMachine, type DataFolder } from './data-folder.ts';
 
 const test = suite('stored state');
 

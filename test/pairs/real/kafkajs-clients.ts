@@ -1,8 +1,8 @@
 /** The producers and the copier of a service, with kafkajs. */
 import kafkajs, { type Transaction } from 'kafkajs';
-import { within } from '../../support/runtime/pause.js';
-import type { ProducerPlan, ReaderPlan } from '../plan.js';
-import { BEAT_MS, COPY, WORK_MS, type Network, type Producer, type Reading } from '../stage.js';
+import { within } from '../../support/runtime/pause.ts';
+import type { ProducerPlan, ReaderPlan } from '../plan.ts';
+import { BEAT_MS, COPY, WORK_MS, type Network, type Producer, type Reading } from '../stage.ts';
 
 const RETRY = { retries: 12, initialRetryTime: 50, maxRetryTime: 250 };
 const PRODUCING = { createPartitioner: kafkajs.Partitioners.DefaultPartitioner, metadataMaxAge: 1, retry: RETRY };

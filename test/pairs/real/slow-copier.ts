@@ -2,9 +2,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { COPIERS, LONGEST_WORK_MS, type CopierName } from '../../clients/copiers/copiers.js';
-import { drawPlan, numbersOf, type Action, type Plan, type ReaderPlan } from '../plan.js';
-import type { Reading } from '../stage.js';
+import { COPIERS, LONGEST_WORK_MS, type CopierName } from '../../clients/copiers/copiers.ts';
+import { drawPlan, numbersOf, type Action, type Plan, type ReaderPlan } from '../plan.ts';
+import type { Reading } from '../stage.ts';
 
 const RAISES_LEADER_EPOCH: ReadonlySet<Action['kind']> = new Set([
   'kill',

@@ -3,14 +3,14 @@
  * those are the clients of `wire`.
  */
 import { connect } from 'node:net';
-import { startCluster, type Cluster } from '../../../src/index.js';
-import type { CopierName } from '../../clients/copiers/copiers.js';
-import { pause } from '../../support/runtime/pause.js';
-import type { Plan } from '../plan.js';
-import { IDLE_TIMEOUT_MS, type Network, type OnStage, type Stage } from '../stage.js';
-import { startReader } from '../wire/readers.js';
-import { connectProducer, startCopier } from './kafkajs-clients.js';
-import { startSlowCopier } from './slow-copier.js';
+import { startCluster, type Cluster } from '../../../src/index.ts';
+import type { CopierName } from '../../clients/copiers/copiers.ts';
+import { pause } from '../../support/runtime/pause.ts';
+import type { Plan } from '../plan.ts';
+import { IDLE_TIMEOUT_MS, type Network, type OnStage, type Stage } from '../stage.ts';
+import { startReader } from '../wire/readers.ts';
+import { connectProducer, startCopier } from './kafkajs-clients.ts';
+import { startSlowCopier } from './slow-copier.ts';
 
 export const REAL_PAIRS_AT_ONCE = 4;
 const PATIENCE_MS = 30_000;

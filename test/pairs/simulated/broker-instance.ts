@@ -1,13 +1,13 @@
 /** What the thread of a broker does, in virtual time: it gives the broker its turns, its store and its sockets. */
-import { ExceptionGuard } from '../../../src/kafka/broker/connection/exception-guard.js';
-import { ServedConnection, type Transport } from '../../../src/kafka/broker/connection/served-connection.js';
-import { ControlledBroker, type ControlShell } from '../../../src/kafka/broker/control/controlled-broker.js';
-import type { BrokerOptions } from '../../../src/kafka/broker/shell.js';
-import type { Disk } from '../../../src/consensus/storage/disk.js';
-import { toErrorValue, type ClusterError } from '../../../src/base/errors/errors.js';
-import type { Socket } from '../stage.js';
-import type { ControlledMetadata } from './metadata.js';
-import type { VirtualTime } from './time.js';
+import { ExceptionGuard } from '../../../src/kafka/broker/connection/exception-guard.ts';
+import { ServedConnection, type Transport } from '../../../src/kafka/broker/connection/served-connection.ts';
+import { ControlledBroker, type ControlShell } from '../../../src/kafka/broker/control/controlled-broker.ts';
+import type { BrokerOptions } from '../../../src/kafka/broker/shell.ts';
+import type { Disk } from '../../../src/consensus/storage/disk.ts';
+import { toErrorValue, type ClusterError } from '../../../src/base/errors/errors.ts';
+import type { Socket } from '../stage.ts';
+import type { ControlledMetadata } from './metadata.ts';
+import type { VirtualTime } from './time.ts';
 
 export interface Surroundings extends Pick<ControlShell, 'notify' | 'sendToBroker'> {
   readonly time: VirtualTime;

@@ -1,19 +1,19 @@
 /** The host's set of brokers, with simulated lives in the place of threads. */
-import type { BrokerNotice, BrokerQueries } from '../../../src/kafka/broker/control/host-messages.js';
-import type { Disturbance, FaultReply } from '../../../src/kafka/broker/faults/fault-messages.js';
-import { wipeLogs } from '../../../src/kafka/broker/log/checkpoints.js';
-import type { PeerMessage } from '../../../src/kafka/broker/replication/peer-messages.js';
-import { HEARTBEATS_PER_SESSION } from '../../../src/kafka/broker/shell.js';
-import { BrokerSet, type BrokerAccess } from '../../../src/cluster/kafka/hosts/broker-set.js';
-import { askIfServing } from '../../../src/cluster/kafka/hosts/broker-calls.js';
-import { createRemote } from '../../../src/runtime/remote.js';
-import { ClusterError, type MetadataStore } from '../../../src/index.js';
-import { NO_RESOURCES } from '../../../src/metadata/model.js';
-import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
-import type { Plan } from '../plan.js';
-import { BrokerInstance } from './broker-instance.js';
-import { BROKER_SESSION_MS, type ControlledMetadata } from './metadata.js';
-import type { VirtualTime } from './time.js';
+import type { BrokerNotice, BrokerQueries } from '../../../src/kafka/broker/control/host-messages.ts';
+import type { Disturbance, FaultReply } from '../../../src/kafka/broker/faults/fault-messages.ts';
+import { wipeLogs } from '../../../src/kafka/broker/log/checkpoints.ts';
+import type { PeerMessage } from '../../../src/kafka/broker/replication/peer-messages.ts';
+import { HEARTBEATS_PER_SESSION } from '../../../src/kafka/broker/shell.ts';
+import { BrokerSet, type BrokerAccess } from '../../../src/cluster/kafka/hosts/broker-set.ts';
+import { askIfServing } from '../../../src/cluster/kafka/hosts/broker-calls.ts';
+import { createRemote } from '../../../src/runtime/remote.ts';
+import { ClusterError, type MetadataStore } from '../../../src/index.ts';
+import { NO_RESOURCES } from '../../../src/metadata/model.ts';
+import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.ts';
+import type { Plan } from '../plan.ts';
+import { BrokerInstance } from './broker-instance.ts';
+import { BROKER_SESSION_MS, type ControlledMetadata } from './metadata.ts';
+import type { VirtualTime } from './time.ts';
 
 const FOLDER = 'logs';
 /** A thread takes a while to start. */

@@ -1,12 +1,12 @@
 /** The metadata with its controller, and the real `MetadataStore` on it. Only the nodes are missing. */
-import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';
-import { createController } from '../../../src/metadata/controller/controller.js';
-import { decodeOperation } from '../../../src/metadata/operation-codec.js';
-import { SimulatedMetadata, type Proposed } from '../../../src/simulation/replication/simulated-metadata.js';
-import { createMetadataStore } from '../../../src/metadata/store/routed-store.js';
-import type { MetadataRouter } from '../../../src/metadata/store/metadata-router.js';
-import type { VirtualTime } from './time.js';
-import { Publisher } from '../../../src/metadata/watching/publisher.js';
+import { NotYet } from '../../../src/consensus/state-machine/state-machine.ts';
+import { createController } from '../../../src/metadata/controller/controller.ts';
+import { decodeOperation } from '../../../src/metadata/operation-codec.ts';
+import { SimulatedMetadata, type Proposed } from '../../../src/simulation/replication/simulated-metadata.ts';
+import { createMetadataStore } from '../../../src/metadata/store/routed-store.ts';
+import type { MetadataRouter } from '../../../src/metadata/store/metadata-router.ts';
+import type { VirtualTime } from './time.ts';
+import { Publisher } from '../../../src/metadata/watching/publisher.ts';
 
 export const BROKER_SESSION_MS = 6_000;
 

@@ -1,7 +1,7 @@
 /** Virtual time for code that uses promises. After each event, all promises that it has settled run to their end. */
-import { createRandom, drawFraction, type Random } from '../../../src/base/random/random.js';
-import { createEventQueue, happenNext, schedule } from '../../../src/simulation/event-queue.js';
-import type { Clock } from '../../../src/base/time/clock.js';
+import { createRandom, drawFraction, type Random } from '../../../src/base/random/random.ts';
+import { createEventQueue, happenNext, schedule } from '../../../src/simulation/event-queue.ts';
+import type { Clock } from '../../../src/base/time/clock.ts';
 
 const BEGINS_AT = Date.UTC(2030, 0);
 /** A run that takes longer hangs. */

@@ -1,6 +1,6 @@
 /** How a reader of one topic gets its partitions, in each protocol of groups. */
-import * as kafka from '../../support/kafka/kafka-client.js';
-import { check, Refused, type FoundTopic, type Peer } from './peer.js';
+import * as kafka from '../../support/kafka/kafka-client.ts';
+import { check, Refused, type FoundTopic, type Peer } from './peer.ts';
 
 const SESSION_TIMEOUT_MS = 30_000;
 /** The name of kafkajs's assignor, so that both can be in one group. */

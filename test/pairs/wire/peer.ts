@@ -1,8 +1,8 @@
 /** One Kafka client with its own connections, on any network. */
-import type { Api } from '../../../src/kafka/protocol/api.js';
-import type { Draft, Fields, Message } from '../../../src/kafka/protocol/fields.js';
-import * as kafka from '../../support/kafka/kafka-client.js';
-import type { Network, Socket } from '../stage.js';
+import type { Api } from '../../../src/kafka/protocol/api.ts';
+import type { Draft, Fields, Message } from '../../../src/kafka/protocol/fields.ts';
+import * as kafka from '../../support/kafka/kafka-client.ts';
+import type { Network, Socket } from '../stage.ts';
 
 export const BACK_OFF_MS = 100;
 const ATTEMPTS = 20;

@@ -1,8 +1,8 @@
 /** A plain, idempotent or transactional producer. Like kafkajs, it does not hide a refused sequence number. */
-import * as kafka from '../../support/kafka/kafka-client.js';
-import type { ProducerPlan } from '../plan.js';
-import type { Network, Producer } from '../stage.js';
-import { check, Peer, Refused } from './peer.js';
+import * as kafka from '../../support/kafka/kafka-client.ts';
+import type { ProducerPlan } from '../plan.ts';
+import type { Network, Producer } from '../stage.ts';
+import { check, Peer, Refused } from './peer.ts';
 
 const TRANSACTION_TIMEOUT_MS = 600_000;
 

@@ -1,13 +1,13 @@
 /** The readers of a service: a group that copies, a share group, and a consumer without a group. */
-import { AbortedTransactions, batchesIn, readHeader } from '../../../src/kafka/protocol/record-batch.js';
-import { readRecords } from '../../../src/kafka/protocol/records.js';
-import * as kafka from '../../support/kafka/kafka-client.js';
-import type { ReaderPlan } from '../plan.js';
-import { Seen } from '../service.js';
-import { BEAT_MS, COPY, WORK_MS, type Network, type Reading } from '../stage.js';
-import { AssignedMember, ClassicMember, type Member } from './members.js';
-import { BACK_OFF_MS, check, Peer, Refused, visiting, type FoundTopic } from './peer.js';
-import { WireProducer } from './producer.js';
+import { AbortedTransactions, batchesIn, readHeader } from '../../../src/kafka/protocol/record-batch.ts';
+import { readRecords } from '../../../src/kafka/protocol/records.ts';
+import * as kafka from '../../support/kafka/kafka-client.ts';
+import type { ReaderPlan } from '../plan.ts';
+import { Seen } from '../service.ts';
+import { BEAT_MS, COPY, WORK_MS, type Network, type Reading } from '../stage.ts';
+import { AssignedMember, ClassicMember, type Member } from './members.ts';
+import { BACK_OFF_MS, check, Peer, Refused, visiting, type FoundTopic } from './peer.ts';
+import { WireProducer } from './producer.ts';
 
 const ACCEPT = 1;
 const decoder = new TextDecoder();

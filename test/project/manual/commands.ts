@@ -1,6 +1,6 @@
 /** Describes the commands and their flags in Markdown, from the program's own help. */
-import { allVerbs, helpOf, type Verb } from '../../support/cli/command-tree.js';
-import { escaped, table } from './options.js';
+import { allVerbs, helpOf, type Verb } from '../../support/cli/command-tree.ts';
+import { escaped, table } from './options.ts';
 
 type FlagRow = readonly [flag: string, meaning: string];
 

@@ -1,8 +1,8 @@
 /** The manual's references are those of the code, and its examples are those of the recipes, which other tests run. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readCodeBlocks, readPages, type Page } from '../../support/project/pages.js';
-import { hasGeneratedParts, readRecipe, withCurrentParts } from './generated-parts.js';
+import { readCodeBlocks, readPages, type Page } from '../../support/project/pages.ts';
+import { hasGeneratedParts, readRecipe, withCurrentParts } from './generated-parts.ts';
 
 const PART_BLOCK = /^<!-- part of recipe: (\S+) -->\n\n```\w+\n([^]*?)^```$/gm;
 

@@ -11,14 +11,14 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { parseCommandLine } from '../../../src/cli/command-line.js';
-import { brokerOptions } from '../../../src/cluster/kafka/options/broker-options.js';
-import { startCluster } from '../../../src/index.js';
-import { readClusterSize, type ClusterSize } from '../../support/cli/cluster-size.js';
-import { mainFile, runCommand, startCommand } from '../../support/cli/command.js';
-import { withDeadline } from '../../support/deadline.js';
-import { readProjectFile } from '../../support/project/repository.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { parseCommandLine } from '../../../src/cli/command-line.ts';
+import { brokerOptions } from '../../../src/cluster/kafka/options/broker-options.ts';
+import { startCluster } from '../../../src/index.ts';
+import { readClusterSize, type ClusterSize } from '../../support/cli/cluster-size.ts';
+import { mainFile, runCommand, startCommand } from '../../support/cli/command.ts';
+import { withDeadline } from '../../support/deadline.ts';
+import { readProjectFile } from '../../support/project/repository.ts';
 
 interface Modes {
   strict?: boolean;

@@ -4,12 +4,12 @@
  * - `<!-- recipe: PATH -->`, before a code block, for a file of `test/recipes` without its opening comment.
  */
 import { format } from 'oxfmt';
-import { must } from '../../../src/base/errors/assert.js';
-import type { Page } from '../../support/project/pages.js';
-import { readProjectFile } from '../../support/project/repository.js';
-import { describeBrokerFlags, describeClusterFlags, describeCommands, describeKafkaCommands } from './commands.js';
-import { describeHelpers, describeLauncherOptions } from './helpers.js';
-import { describeKafkaRoutes, describeRoutes } from './routes.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { Page } from '../../support/project/pages.ts';
+import { readProjectFile } from '../../support/project/repository.ts';
+import { describeBrokerFlags, describeClusterFlags, describeCommands, describeKafkaCommands } from './commands.ts';
+import { describeHelpers, describeLauncherOptions } from './helpers.ts';
+import { describeKafkaRoutes, describeRoutes } from './routes.ts';
 
 const REFERENCES: Readonly<Record<string, Readonly<Record<string, () => string>>>> = {
   'src/docs/reference/helpers.md': { helpers: describeHelpers },

@@ -1,7 +1,7 @@
 /** Describes the launchers' calls in Markdown, from the table that also generates their code. */
-import { capital, listHandles, listOptions, type Handle, type Method } from '../../../src/launchers/generator/calls.js';
-import { exported } from '../../../src/launchers/generator/go.js';
-import { optionTable, rowsOf, type OptionRow } from './options.js';
+import { capital, listHandles, listOptions, type Handle, type Method } from '../../../src/launchers/generator/calls.ts';
+import { exported } from '../../../src/launchers/generator/go.ts';
+import { optionTable, rowsOf, type OptionRow } from './options.ts';
 
 /** The handles that a call returns. The cluster has a method of its own for each of the others. */
 const TITLES: Readonly<Record<string, string>> = {

@@ -1,11 +1,11 @@
 /** The manual's pages of limits have the figures of the constants in the source, and no row without a constant. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { defaultOf } from '../../../src/kafka/broker/settings/catalog.js';
-import { readPages } from '../../support/project/pages.js';
-import { listProjectFiles, readProjectFile } from '../../support/project/repository.js';
-import { LIMIT_CONSTANTS } from './limit-constants.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { defaultOf } from '../../../src/kafka/broker/settings/catalog.ts';
+import { readPages } from '../../support/project/pages.ts';
+import { listProjectFiles, readProjectFile } from '../../support/project/repository.ts';
+import { LIMIT_CONSTANTS } from './limit-constants.ts';
 
 const UNITS = { KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30, s: 1_000, seconds: 1_000 };
 const WITHOUT_CONSTANT = /^\| (default wait|a wait|blocks of Zstandard) /;

@@ -1,5 +1,5 @@
 /** Tables with the type, the default and the meaning of options, for the generated references. */
-import type { Fields, Shape } from '../../../src/service/api/shape.js';
+import type { Fields, Shape } from '../../../src/service/api/shape.ts';
 
 export type OptionRow = readonly [name: string, type: string, fallback: string, meaning: string];
 

@@ -1,7 +1,7 @@
 /** Describes the routes of the HTTP API in Markdown, from the table that also checks its requests. */
-import { capital } from '../../../src/launchers/generator/calls.js';
-import { SUBJECTS, type Operation } from '../../../src/service/api/operations.js';
-import { optionTable, rowsOf } from './options.js';
+import { capital } from '../../../src/launchers/generator/calls.ts';
+import { SUBJECTS, type Operation } from '../../../src/service/api/operations.ts';
+import { optionTable, rowsOf } from './options.ts';
 
 /** The routes that need neither brokers nor Kafka's metadata. */
 const OF_EVERY_CLUSTER =

@@ -6,12 +6,12 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import * as v from 'valibot';
 import { z } from 'zod';
-import { callsDocument, openApiDocument } from '../../../src/service/api/openapi.js';
-import { takesNonJsonType } from '../../../src/service/requests/non-json-types.js';
-import { findProblem } from '../../../src/definitions/calls/arguments.js';
-import { findResultProblem } from '../../../src/definitions/calls/results.js';
-import type { StandardSchema, StateMachineDefinition } from '../../../src/definitions/definition.js';
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { callsDocument, openApiDocument } from '../../../src/service/api/openapi.ts';
+import { takesNonJsonType } from '../../../src/service/requests/non-json-types.ts';
+import { findProblem } from '../../../src/definitions/calls/arguments.ts';
+import { findResultProblem } from '../../../src/definitions/calls/results.ts';
+import type { StandardSchema, StateMachineDefinition } from '../../../src/definitions/definition.ts';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 const test = suite('the schemas of calls');
 const BODY = '#/paths/~1v1~1calls~1add/post/requestBody/content/application~1json/schema';

@@ -2,13 +2,13 @@
 import { Hono } from 'hono';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Drain } from '../../../src/service/http/drain.js';
-import { addGuards } from '../../../src/service/http/guards.js';
-import type { App } from '../../../src/service/http/web.js';
-import { serviceLimits, type ServiceLimits } from '../../../src/service/limits.js';
-import type { ServiceOptions } from '../../../src/service/parts.js';
-import type { Refusal } from '../../../src/service/requests/error-response.js';
-import { eventually } from '../../support/deadline.js';
+import { Drain } from '../../../src/service/http/drain.ts';
+import { addGuards } from '../../../src/service/http/guards.ts';
+import type { App } from '../../../src/service/http/web.ts';
+import { serviceLimits, type ServiceLimits } from '../../../src/service/limits.ts';
+import type { ServiceOptions } from '../../../src/service/parts.ts';
+import type { Refusal } from '../../../src/service/requests/error-response.ts';
+import { eventually } from '../../support/deadline.ts';
 
 const test = suite('admission of requests');
 

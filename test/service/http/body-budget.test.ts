@@ -1,9 +1,9 @@
 /** Bodies in progress and waiting queries share a budget of memory. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withCluster } from '../../support/clusters.js';
-import jobs from '../../support/machines/jobs-machine.js';
-import { ask, withService } from '../../support/service/service.js';
+import { withCluster } from '../../support/clusters.ts';
+import jobs from '../../support/machines/jobs-machine.ts';
+import { ask, withService } from '../../support/service/service.ts';
 
 const test = suite('the budget for bodies');
 const stateMachine = new URL('../../support/machines/jobs-machine.js', import.meta.url);

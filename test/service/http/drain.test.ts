@@ -4,8 +4,8 @@ import { createServer, type ServerResponse } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Drain } from '../../../src/service/http/drain.js';
-import { serviceLimits } from '../../../src/service/limits.js';
+import { Drain } from '../../../src/service/http/drain.ts';
+import { serviceLimits } from '../../../src/service/limits.ts';
 
 const test = suite('drain');
 

@@ -2,12 +2,12 @@
 import { Agent } from 'node:http';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../src/index.js';
-import { startTestCluster } from '../../support/clusters.js';
-import type { ServedMachine } from '../../../src/service/served.js';
-import { seats, SEATS_MODULE } from '../../support/machines/seats-machine.js';
-import { ask, withService } from '../../support/service/service.js';
-import { warningsOf } from '../../support/warnings.js';
+import type { Cluster } from '../../../src/index.ts';
+import { startTestCluster } from '../../support/clusters.ts';
+import type { ServedMachine } from '../../../src/service/served.ts';
+import { seats, SEATS_MODULE } from '../../support/machines/seats-machine.ts';
+import { ask, withService } from '../../support/service/service.ts';
+import { warningsOf } from '../../support/warnings.ts';
 
 const test = suite('service: failing calls');
 let cluster: Cluster;

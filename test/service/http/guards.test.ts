@@ -7,11 +7,11 @@ import type { OutgoingHttpHeaders } from 'node:http';
 import { connect } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster } from '../../../src/index.js';
-import { createRateLimit } from '../../../src/service/http/rate-limit.js';
-import { eventually, withDeadline } from '../../support/deadline.js';
-import { ask, codeIn, withService, type Answer } from '../../support/service/service.js';
-import { countOpenHandles, countWorkerThreads } from '../../support/runtime/threads.js';
+import { startCluster, type Cluster } from '../../../src/index.ts';
+import { createRateLimit } from '../../../src/service/http/rate-limit.ts';
+import { eventually, withDeadline } from '../../support/deadline.ts';
+import { ask, codeIn, withService, type Answer } from '../../support/service/service.ts';
+import { countOpenHandles, countWorkerThreads } from '../../support/runtime/threads.ts';
 
 const test = suite('guards of the service');
 

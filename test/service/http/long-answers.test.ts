@@ -3,9 +3,9 @@ import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { jsonPieces, LongResponses } from '../../../src/service/http/long-responses.js';
-import type { Context } from '../../../src/service/http/web.js';
-import { eventually, withDeadline } from '../../support/deadline.js';
+import { jsonPieces, LongResponses } from '../../../src/service/http/long-responses.ts';
+import type { Context } from '../../../src/service/http/web.ts';
+import { eventually, withDeadline } from '../../support/deadline.ts';
 
 const test = suite('long answers of the service');
 

@@ -1,6 +1,6 @@
 /** Bytes that are not a request, or one that no service should accept, drawn from a seed. This file sends nothing. */
-import { drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
-import { pickOf } from './malformed-requests.js';
+import { drawChance, drawInteger, type Random } from '../../../src/base/random/random.ts';
+import { pickOf } from './malformed-requests.ts';
 
 /** Written to a socket unchanged. There may be no answer, but any answer must be 4xx. */
 export interface MalformedBytes {

@@ -3,13 +3,13 @@
  */
 import { Agent, request } from 'node:http';
 import { connect } from 'node:net';
-import { createRandom, type Random } from '../../../src/base/random/random.js';
-import type { Cluster } from '../../../src/index.js';
-import type { Service } from '../../../src/service/service.js';
-import { withDeadline } from '../../support/deadline.js';
-import { withService } from '../../support/service/service.js';
-import { drawBytes, type MalformedBytes } from './malformed-bytes.js';
-import { drawRequest, type MalformedRequest } from './malformed-requests.js';
+import { createRandom, type Random } from '../../../src/base/random/random.ts';
+import type { Cluster } from '../../../src/index.ts';
+import type { Service } from '../../../src/service/service.ts';
+import { withDeadline } from '../../support/deadline.ts';
+import { withService } from '../../support/service/service.ts';
+import { drawBytes, type MalformedBytes } from './malformed-bytes.ts';
+import { drawRequest, type MalformedRequest } from './malformed-requests.ts';
 
 const AT_ONCE = 16;
 /** One in this many is not a request at all, but bytes on a socket of its own. */

@@ -2,8 +2,8 @@
  * Requests that no service should accept: each is certainly invalid, so the answer must be 4xx. They are drawn from a
  * seed, and this file sends nothing.
  */
-import { must } from '../../../src/base/errors/assert.js';
-import { drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { drawChance, drawInteger, type Random } from '../../../src/base/random/random.ts';
 
 export interface MalformedRequest {
   readonly kind: string;

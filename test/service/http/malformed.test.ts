@@ -4,10 +4,10 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster } from '../../../src/index.js';
-import { registerBrokers } from '../../support/clusters.js';
-import { ask, withService } from '../../support/service/service.js';
-import { sendMalformed } from './malformed-campaign.js';
+import { startCluster, type Cluster } from '../../../src/index.ts';
+import { registerBrokers } from '../../support/clusters.ts';
+import { ask, withService } from '../../support/service/service.ts';
+import { sendMalformed } from './malformed-campaign.ts';
 
 const test = suite('malformed requests');
 

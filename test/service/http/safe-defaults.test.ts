@@ -3,12 +3,12 @@ import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Service } from '../../../src/service/service.js';
-import { registerBrokers, withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import leaky from '../../support/machines/leaky-machine.js';
-import mail from '../../support/machines/mail-machine.js';
-import { ask, withService, type Asked } from '../../support/service/service.js';
+import type { Service } from '../../../src/service/service.ts';
+import { registerBrokers, withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import leaky from '../../support/machines/leaky-machine.ts';
+import mail from '../../support/machines/mail-machine.ts';
+import { ask, withService, type Asked } from '../../support/service/service.ts';
 
 const test = suite('service: safe defaults');
 const stateMachine = new URL('../../support/machines/mail-machine.js', import.meta.url);

@@ -2,11 +2,11 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../src/index.js';
-import { startTestCluster } from '../../support/clusters.js';
-import { startService, type Service } from '../../../src/service/service.js';
-import { eventually } from '../../support/deadline.js';
-import { ask } from '../../support/service/service.js';
+import type { Cluster } from '../../../src/index.ts';
+import { startTestCluster } from '../../support/clusters.ts';
+import { startService, type Service } from '../../../src/service/service.ts';
+import { eventually } from '../../support/deadline.ts';
+import { ask } from '../../support/service/service.ts';
 
 const test = suite('isolation over HTTP');
 

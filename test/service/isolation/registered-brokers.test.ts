@@ -4,8 +4,8 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withCluster } from '../../support/clusters.js';
-import { ask, withService } from '../../support/service/service.js';
+import { withCluster } from '../../support/clusters.ts';
+import { ask, withService } from '../../support/service/service.ts';
 
 const test = suite('service: registered brokers');
 

@@ -1,8 +1,8 @@
 /** The notes that a launcher prints between two tests. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../src/index.js';
-import { TestNotes } from '../../../src/service/isolation/test-notes.js';
+import type { Cluster } from '../../../src/index.ts';
+import { TestNotes } from '../../../src/service/isolation/test-notes.ts';
 
 const test = suite('the notes between tests');
 

@@ -7,19 +7,19 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
+import { must } from '../../../src/base/errors/assert.ts';
 import {
   startCluster,
   type Cluster,
   type ClusterEvent,
   type ClusterStatus,
   type WatchedChange,
-} from '../../../src/index.js';
-import { withCluster } from '../../support/clusters.js';
-import { withDataDir } from '../../support/storage/data-dirs.js';
-import { eventually, withDeadline } from '../../support/deadline.js';
-import { Events } from '../../support/service/event-reader.js';
-import { ask, codeIn, withService } from '../../support/service/service.js';
+} from '../../../src/index.ts';
+import { withCluster } from '../../support/clusters.ts';
+import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { eventually, withDeadline } from '../../support/deadline.ts';
+import { Events } from '../../support/service/event-reader.ts';
+import { ask, codeIn, withService } from '../../support/service/service.ts';
 
 const test = suite('events of the service');
 

@@ -1,10 +1,10 @@
 /** The part of a group's lag that lies before the log start offset. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { kafkaInternals, type KafkaInternals } from '../../../src/cluster/kafka/internals.js';
-import type { Cluster, ConsumerGroup } from '../../../src/index.js';
-import { withDeletedLag } from '../../../src/service/results/deleted-lag.js';
-import type { Served } from '../../../src/service/served.js';
+import { kafkaInternals, type KafkaInternals } from '../../../src/cluster/kafka/internals.ts';
+import type { Cluster, ConsumerGroup } from '../../../src/index.ts';
+import { withDeletedLag } from '../../../src/service/results/deleted-lag.ts';
+import type { Served } from '../../../src/service/served.ts';
 
 const test = suite('service: deleted lag');
 

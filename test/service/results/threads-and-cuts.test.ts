@@ -1,9 +1,9 @@
 /** What the service derives from the counters: the busy share of the actors, and the groups of a network partition. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ClusterMetrics } from '../../../src/index.js';
-import { actorsBetween } from '../../../src/service/results/actors.js';
-import { partitionIn } from '../../../src/service/results/network-partition.js';
+import type { ClusterMetrics } from '../../../src/index.ts';
+import { actorsBetween } from '../../../src/service/results/actors.ts';
+import { partitionIn } from '../../../src/service/results/network-partition.ts';
 
 const test = suite('service: actors and partitions');
 

@@ -2,12 +2,12 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, topicConfigOf, type Cluster } from '../../../src/index.js';
-import type { GroupRow, ServedPage, TopicRow } from '../../../src/service/routes/browse-routes.js';
-import { startService, type Service } from '../../../src/service/service.js';
-import { eventually } from '../../support/deadline.js';
-import { alterClientQuotas, ask as askBroker, batchOf, NO_UUID, produce } from '../../support/kafka/kafka-client.js';
-import { ask } from '../../support/service/service.js';
+import { startCluster, topicConfigOf, type Cluster } from '../../../src/index.ts';
+import type { GroupRow, ServedPage, TopicRow } from '../../../src/service/routes/browse-routes.ts';
+import { startService, type Service } from '../../../src/service/service.ts';
+import { eventually } from '../../support/deadline.ts';
+import { alterClientQuotas, ask as askBroker, batchOf, NO_UUID, produce } from '../../support/kafka/kafka-client.ts';
+import { ask } from '../../support/service/service.ts';
 
 const test = suite('browsing and emptying');
 

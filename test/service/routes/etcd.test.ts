@@ -5,16 +5,16 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { connectStore, type ClusterEvent, type ConnectedStore, type EtcdStatus } from '../../../src/index.js';
-import type { DashboardState } from '../../../src/service/live/dashboard-state.js';
-import { findChromium, follow, openBrowser, press, withPage } from '../../support/service/browser.js';
-import { registerBrokers } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import type { EtcdCluster } from '../../support/etcd/etcd-cluster.js';
-import { Events } from '../../support/service/event-reader.js';
-import { ask, codeIn, withService } from '../../support/service/service.js';
-import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { connectStore, type ClusterEvent, type ConnectedStore, type EtcdStatus } from '../../../src/index.ts';
+import type { DashboardState } from '../../../src/service/live/dashboard-state.ts';
+import { findChromium, follow, openBrowser, press, withPage } from '../../support/service/browser.ts';
+import { registerBrokers } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import type { EtcdCluster } from '../../support/etcd/etcd-cluster.ts';
+import { Events } from '../../support/service/event-reader.ts';
+import { ask, codeIn, withService } from '../../support/service/service.ts';
+import { onEtcd } from '../../support/etcd/stores-in-etcd.ts';
 
 const test = suite('service of a store in etcd');
 const withEtcd = onEtcd(test, 'the service of a store in etcd', { size: 1 });

@@ -1,8 +1,8 @@
 /** What the brokers mean for the health checks and for `waitForHealthy`. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withCluster } from '../../support/clusters.js';
-import { ask, withService } from '../../support/service/service.js';
+import { withCluster } from '../../support/clusters.ts';
+import { ask, withService } from '../../support/service/service.ts';
 
 const test = suite('health of brokers');
 

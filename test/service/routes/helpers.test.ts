@@ -1,11 +1,11 @@
 /** The routes of the test helpers, with real brokers. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster } from '../../../src/index.js';
-import type { ServedMessage } from '../../../src/service/results/served-messages.js';
-import { startService, type Service } from '../../../src/service/service.js';
-import { ask as askBroker, ErrorCode, initProducerId } from '../../support/kafka/kafka-client.js';
-import { ask } from '../../support/service/service.js';
+import { startCluster, type Cluster } from '../../../src/index.ts';
+import type { ServedMessage } from '../../../src/service/results/served-messages.ts';
+import { startService, type Service } from '../../../src/service/service.ts';
+import { ask as askBroker, ErrorCode, initProducerId } from '../../support/kafka/kafka-client.ts';
+import { ask } from '../../support/service/service.ts';
 
 const test = suite('helpers over HTTP');
 

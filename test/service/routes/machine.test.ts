@@ -1,15 +1,15 @@
 /** The service of a user's state machine: its calls, its log and its state, and the routes that do not apply. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster, LogEntry } from '../../../src/index.js';
-import { OPERATIONS } from '../../../src/service/api/operations.js';
-import type { ActorRow } from '../../../src/service/results/actors.js';
-import type { ServedMachine } from '../../../src/service/served.js';
-import { startService, type Service } from '../../../src/service/service.js';
-import type { StatePage } from '../../../src/definitions/state-pages.js';
-import bank from '../../support/machines/bank-machine.js';
-import { startTestCluster, withCluster } from '../../support/clusters.js';
-import { ask, codeIn, servableOf, withService, type Answer } from '../../support/service/service.js';
+import type { Cluster, LogEntry } from '../../../src/index.ts';
+import { OPERATIONS } from '../../../src/service/api/operations.ts';
+import type { ActorRow } from '../../../src/service/results/actors.ts';
+import type { ServedMachine } from '../../../src/service/served.ts';
+import { startService, type Service } from '../../../src/service/service.ts';
+import type { StatePage } from '../../../src/definitions/state-pages.ts';
+import bank from '../../support/machines/bank-machine.ts';
+import { startTestCluster, withCluster } from '../../support/clusters.ts';
+import { ask, codeIn, servableOf, withService, type Answer } from '../../support/service/service.ts';
 
 const test = suite('service: a state machine');
 

@@ -1,9 +1,9 @@
 /** The routes for the messages of a topic, with real brokers. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster, type TracedMessage } from '../../../src/index.js';
-import type { ServedMessage as Served } from '../../../src/service/results/served-messages.js';
-import { ask, codeIn, withService, type Answer } from '../../support/service/service.js';
+import { startCluster, type Cluster, type TracedMessage } from '../../../src/index.ts';
+import type { ServedMessage as Served } from '../../../src/service/results/served-messages.ts';
+import { ask, codeIn, withService, type Answer } from '../../support/service/service.ts';
 
 const test = suite('messages over HTTP');
 

@@ -15,15 +15,15 @@ import {
   type Cluster,
   type ClusterError,
   type LogEntry,
-} from '../../../src/index.js';
-import type { Service } from '../../../src/service/service.js';
-import type { ServedMachine } from '../../../src/service/served.js';
-import { codeOf, startTestCluster, whileWriting, withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import { onEtcd, optionsAt } from '../../support/etcd/stores-in-etcd.js';
-import slow from '../../support/machines/slow-machine.js';
-import { ask, codeIn, withService } from '../../support/service/service.js';
-import { warningsOf } from '../../support/warnings.js';
+} from '../../../src/index.ts';
+import type { Service } from '../../../src/service/service.ts';
+import type { ServedMachine } from '../../../src/service/served.ts';
+import { codeOf, startTestCluster, whileWriting, withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import { onEtcd, optionsAt } from '../../support/etcd/stores-in-etcd.ts';
+import slow from '../../support/machines/slow-machine.ts';
+import { ask, codeIn, withService } from '../../support/service/service.ts';
+import { warningsOf } from '../../support/warnings.ts';
 
 type Runner = ServedMachine['runner'];
 

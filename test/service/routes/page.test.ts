@@ -1,14 +1,14 @@
 /** The data for the live page: its files, its pictures, and pages of the metadata. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { startCluster, type Cluster, type HistogramCounts } from '../../../src/index.js';
-import { latencyBetween } from '../../../src/service/live/latency.js';
-import type { DashboardState } from '../../../src/service/live/dashboard-state.js';
-import { registerBrokers } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import { Events } from '../../support/service/event-reader.js';
-import { ask, codeIn, withService } from '../../support/service/service.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { startCluster, type Cluster, type HistogramCounts } from '../../../src/index.ts';
+import { latencyBetween } from '../../../src/service/live/latency.ts';
+import type { DashboardState } from '../../../src/service/live/dashboard-state.ts';
+import { registerBrokers } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import { Events } from '../../support/service/event-reader.ts';
+import { ask, codeIn, withService } from '../../support/service/service.ts';
 
 const test = suite('service for the live page');
 

@@ -2,12 +2,12 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packageVersion } from '../../../src/base/versions/package-version.js';
-import { startCluster, type Cluster } from '../../../src/index.js';
-import { startService, type Service } from '../../../src/service/service.js';
-import { printed } from '../../support/cli/command.js';
-import { ask, joinGroup, leaveGroup } from '../../support/kafka/kafka-client.js';
-import { ask as askService } from '../../support/service/service.js';
+import { packageVersion } from '../../../src/base/versions/package-version.ts';
+import { startCluster, type Cluster } from '../../../src/index.ts';
+import { startService, type Service } from '../../../src/service/service.ts';
+import { printed } from '../../support/cli/command.ts';
+import { ask, joinGroup, leaveGroup } from '../../support/kafka/kafka-client.ts';
+import { ask as askService } from '../../support/service/service.ts';
 
 const test = suite('rebalances');
 

@@ -1,12 +1,12 @@
 /** Every route of the service through real HTTP: its normal answer, and one refusal of each. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.js';
-import { ClusterError, startCluster, type Cluster } from '../../../src/index.js';
-import { errorBody } from '../../../src/service/requests/error-response.js';
-import { startService, type Service } from '../../../src/service/service.js';
-import { eventually } from '../../support/deadline.js';
-import { ask, codeIn, type Answer } from '../../support/service/service.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { ClusterError, startCluster, type Cluster } from '../../../src/index.ts';
+import { errorBody } from '../../../src/service/requests/error-response.ts';
+import { startService, type Service } from '../../../src/service/service.ts';
+import { eventually } from '../../support/deadline.ts';
+import { ask, codeIn, type Answer } from '../../support/service/service.ts';
 
 const test = suite('routes of the service');
 

@@ -5,17 +5,17 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { inCommandTerms } from '../../../src/cli/rewording.js';
-import { TimeLimit } from '../../../src/cli/time-limit.js';
-import { clusterInternals } from '../../../src/cluster/internals.js';
-import type { Cluster, ClusterError, ClusterStatus } from '../../../src/index.js';
-import { whyNotReady } from '../../../src/service/readiness.js';
-import { codeOf, registerBrokers, startTestCluster, withCluster } from '../../support/clusters.js';
-import { eventually } from '../../support/deadline.js';
-import failing from '../../support/machines/failing-machine.js';
-import { nodeFolders } from '../../support/storage/data-dirs.js';
-import { withSlowDisks } from '../../support/storage/slow-disks.js';
-import { warningsOf } from '../../support/warnings.js';
+import { inCommandTerms } from '../../../src/cli/rewording.ts';
+import { TimeLimit } from '../../../src/cli/time-limit.ts';
+import { clusterInternals } from '../../../src/cluster/internals.ts';
+import type { Cluster, ClusterError, ClusterStatus } from '../../../src/index.ts';
+import { whyNotReady } from '../../../src/service/readiness.ts';
+import { codeOf, registerBrokers, startTestCluster, withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import failing from '../../support/machines/failing-machine.ts';
+import { nodeFolders } from '../../support/storage/data-dirs.ts';
+import { withSlowDisks } from '../../support/storage/slow-disks.ts';
+import { warningsOf } from '../../support/warnings.ts';
 
 const test = suite('slow disks');
 const OPTIONS = { reuseThreads: false, proposalTimeoutMs: 60_000, electionTimeoutMs: 1_000 };

@@ -2,13 +2,13 @@
 import { EventEmitter, on } from 'node:events';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../../src/index.js';
-import { serviceLimits, type ServiceLimits } from '../../../src/service/limits.js';
-import { ENCODED } from '../../../src/service/requests/route-table.js';
-import { withTag } from '../../../src/service/waiting/tagged-result.js';
-import { WaitingCalls } from '../../../src/service/waiting/waiting-calls.js';
-import { eventually } from '../../support/deadline.js';
-import { warningsOf } from '../../support/warnings.js';
+import { ClusterError } from '../../../src/index.ts';
+import { serviceLimits, type ServiceLimits } from '../../../src/service/limits.ts';
+import { ENCODED } from '../../../src/service/requests/route-table.ts';
+import { withTag } from '../../../src/service/waiting/tagged-result.ts';
+import { WaitingCalls } from '../../../src/service/waiting/waiting-calls.ts';
+import { eventually } from '../../support/deadline.ts';
+import { warningsOf } from '../../support/warnings.ts';
 
 const test = suite('waiting calls');
 

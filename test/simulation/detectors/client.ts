@@ -2,23 +2,23 @@
  * The client's writes while leaders change: uncommitted writes are lost with their leader, answers arrive late,
  * sessions are forgotten, deadlines pass, and calls are aborted. At the end, one leader stays.
  */
-import { clientLimits } from '../../../src/consensus/client/limits.js';
-import { AbortWatch } from '../../../src/consensus/client/call.js';
-import { Caller } from '../../../src/consensus/client/call-sites.js';
-import { neverSent } from '../../../src/consensus/client/outcomes.js';
-import { UnknownOutcomes } from '../../../src/consensus/client/unknown-outcomes.js';
-import { Proposals } from '../../../src/consensus/client/proposals.js';
-import type { Writer } from '../../../src/consensus/client/write.js';
-import { ClusterError } from '../../../src/base/errors/errors.js';
-import type { HostToEngine } from '../../../src/consensus/engine.js';
-import { payloadBytes, type PackedPayloads } from '../../../src/consensus/raft/entries.js';
-import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
-import { toResultRuns } from '../../../src/consensus/state-machine/result-runs.js';
-import type { Result } from '../../../src/consensus/state-machine/envelope.js';
-import { createReplicatedState, type ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
-import { ManualClock } from '../../consensus/client/manual-clock.js';
-import { demand } from './finding.js';
-import { encodeCommand, Recorder } from './recorder.js';
+import { clientLimits } from '../../../src/consensus/client/limits.ts';
+import { AbortWatch } from '../../../src/consensus/client/call.ts';
+import { Caller } from '../../../src/consensus/client/call-sites.ts';
+import { neverSent } from '../../../src/consensus/client/outcomes.ts';
+import { UnknownOutcomes } from '../../../src/consensus/client/unknown-outcomes.ts';
+import { Proposals } from '../../../src/consensus/client/proposals.ts';
+import type { Writer } from '../../../src/consensus/client/write.ts';
+import { ClusterError } from '../../../src/base/errors/errors.ts';
+import type { HostToEngine } from '../../../src/consensus/engine.ts';
+import { payloadBytes, type PackedPayloads } from '../../../src/consensus/raft/entries.ts';
+import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.ts';
+import { toResultRuns } from '../../../src/consensus/state-machine/result-runs.ts';
+import type { Result } from '../../../src/consensus/state-machine/envelope.ts';
+import { createReplicatedState, type ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
+import { ManualClock } from '../../consensus/client/manual-clock.ts';
+import { demand } from './finding.ts';
+import { encodeCommand, Recorder } from './recorder.ts';
 
 const STEPS = 150;
 const WRITERS = 3;

@@ -2,13 +2,13 @@
  * The log in etcd, shared by several processes. They write, read, lead, fall behind and crash, while etcd loses and
  * delays messages, compacts, fills up and is unavailable. Then all faults end, and all calls must settle.
  */
-import { createRandom, drawChance, drawFraction, drawInteger, type Random } from '../../../src/base/random/random.js';
-import type { NetworkFaults } from './etcd/connection.js';
-import { EtcdModel } from './etcd/etcd-model.js';
-import { LogProcess, writerOf, type World } from './etcd/log-process.js';
-import { LogWitness } from './etcd/log-witness.js';
-import { VirtualTime } from './etcd/virtual-time.js';
-import { demand } from './finding.js';
+import { createRandom, drawChance, drawFraction, drawInteger, type Random } from '../../../src/base/random/random.ts';
+import type { NetworkFaults } from './etcd/connection.ts';
+import { EtcdModel } from './etcd/etcd-model.ts';
+import { LogProcess, writerOf, type World } from './etcd/log-process.ts';
+import { LogWitness } from './etcd/log-witness.ts';
+import { VirtualTime } from './etcd/virtual-time.ts';
+import { demand } from './finding.ts';
 
 const CHAOS_STEPS = 250;
 /** The average time between two steps. */

@@ -3,15 +3,15 @@
  * while the prefix is deleted and etcd is restored. `snapshot-witness.ts` checks the keys after each
  * write. In the end, a new process must have every acknowledged write that was not deleted, and save a snapshot.
  */
-import { unconditional, type KvOperation } from '../../../src/etcd/log/kv.js';
-import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
-import type { NetworkFaults } from './etcd/connection.js';
-import { EtcdModel } from './etcd/etcd-model.js';
-import { writerOf } from './etcd/log-process.js';
-import { ReplicaProcess } from './etcd/replica-process.js';
-import { SnapshotWitness } from './etcd/snapshot-witness.js';
-import { VirtualTime } from './etcd/virtual-time.js';
-import { demand } from './finding.js';
+import { unconditional, type KvOperation } from '../../../src/etcd/log/kv.ts';
+import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.ts';
+import type { NetworkFaults } from './etcd/connection.ts';
+import { EtcdModel } from './etcd/etcd-model.ts';
+import { writerOf } from './etcd/log-process.ts';
+import { ReplicaProcess } from './etcd/replica-process.ts';
+import { SnapshotWitness } from './etcd/snapshot-witness.ts';
+import { VirtualTime } from './etcd/virtual-time.ts';
+import { demand } from './finding.ts';
 
 const STEPS = 200;
 const PROCESSES = 4;

@@ -4,18 +4,18 @@
  * entry by entry, and another in batches and through snapshots.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { must } from '../../../src/base/errors/assert.js';
-import { packPayloads, type EntryRun } from '../../../src/consensus/raft/entries.js';
-import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
-import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { sealEnvelope, sealOpening, type Result } from '../../../src/consensus/state-machine/envelope.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { packPayloads, type EntryRun } from '../../../src/consensus/raft/entries.ts';
+import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.ts';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { sealEnvelope, sealOpening, type Result } from '../../../src/consensus/state-machine/envelope.ts';
 import {
   createReplicatedState,
   type CapturedReplicatedState,
   type ReplicatedState,
-} from '../../../src/consensus/state-machine/exactly-once.js';
-import { demand } from './finding.js';
-import { encodeCommand, Recorder } from './recorder.js';
+} from '../../../src/consensus/state-machine/exactly-once.ts';
+import { demand } from './finding.ts';
+import { encodeCommand, Recorder } from './recorder.ts';
 
 const ENTRIES = 120;
 const LARGEST_BATCH = 10;

@@ -3,16 +3,16 @@
  * of the rules, with its own invariants, and with itself in other batches and through a snapshot.
  */
 import * as fc from 'fast-check';
-import { createMetadataMachine, type MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { createRandom, drawInteger } from '../../../src/base/random/random.js';
-import { canonicalJson, joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
-import { anyHistory } from '../../metadata/arbitrary-operations.js';
-import { modelAnswerOf } from '../../metadata/model-answer.js';
-import { NaiveMetadata, type AnyOperation } from '../../metadata/naive-model.js';
-import { createNewestMachine } from '../../metadata/newest-machine.js';
-import { placedIn } from '../../metadata/placement/defects.js';
-import { findViolations } from '../../metadata/violations.js';
-import { demand } from './finding.js';
+import { createMetadataMachine, type MetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
+import { createRandom, drawInteger } from '../../../src/base/random/random.ts';
+import { canonicalJson, joinBytes } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { anyHistory } from '../../metadata/arbitrary-operations.ts';
+import { modelAnswerOf } from '../../metadata/model-answer.ts';
+import { NaiveMetadata, type AnyOperation } from '../../metadata/naive-model.ts';
+import { createNewestMachine } from '../../metadata/newest-machine.ts';
+import { placedIn } from '../../metadata/placement/defects.ts';
+import { findViolations } from '../../metadata/violations.ts';
+import { demand } from './finding.ts';
 
 const LARGEST_BATCH = 12;
 

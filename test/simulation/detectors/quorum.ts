@@ -1,7 +1,7 @@
 /** Majorities against a count by hand, over drawn indexes and votes. */
-import { quorumIndex, voteResult } from '../../../src/consensus/raft/configuration.js';
-import { createRandom, drawInteger } from '../../../src/base/random/random.js';
-import { demand } from './finding.js';
+import { quorumIndex, voteResult } from '../../../src/consensus/raft/configuration.ts';
+import { createRandom, drawInteger } from '../../../src/base/random/random.ts';
+import { demand } from './finding.ts';
 
 export function countByHand(seed: number): void {
   const random = createRandom(seed);

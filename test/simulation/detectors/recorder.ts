@@ -2,9 +2,9 @@
  * A state machine that records every command that it executes, in order, so that a repeated execution is visible. Its
  * answers are plain data of every kind.
  */
-import { canonicalJson } from '../../../src/consensus/state-machine/canonical-json.js';
-import { digestOf } from '../../../src/consensus/state-machine/digest.js';
-import type { ApplyContext, HostedStateMachine } from '../../../src/consensus/state-machine/state-machine.js';
+import { canonicalJson } from '../../../src/consensus/state-machine/canonical-json.ts';
+import { digestOf } from '../../../src/consensus/state-machine/digest.ts';
+import type { ApplyContext, HostedStateMachine } from '../../../src/consensus/state-machine/state-machine.ts';
 
 /** A command is its name, a zero, and any padding. */
 const LONGEST_NAME = 40;

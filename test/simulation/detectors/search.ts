@@ -2,10 +2,10 @@
  * Looks for a property that does not hold, seed after seed, in the code beside this file: the correct one, or a copy
  * with a defect. Each detector draws everything from the seed, and none was made for a single defect.
  */
-import type { DetectorName } from '../seeded-defect.js';
-import type { SimulationFailure } from '../../../src/simulation/checks/violation.js';
-import type { Workload } from '../../../src/simulation/workloads/workload.js';
-import type { FileDurability } from '../../../src/consensus/storage/storage.js';
+import type { DetectorName } from '../seeded-defect.ts';
+import type { SimulationFailure } from '../../../src/simulation/checks/violation.ts';
+import type { Workload } from '../../../src/simulation/workloads/workload.ts';
+import type { FileDurability } from '../../../src/consensus/storage/storage.ts';
 
 export interface Search {
   readonly detector: DetectorName;
@@ -48,11 +48,11 @@ export async function search({
     case 'simulation':
       return searchSeeds(await simulation({ nodes }), seeds);
     case 'swarm': {
-      const { simulateSeed } = await import('../../../src/simulation/seed.js');
+      const { simulateSeed } = await import('../../../src/simulation/seed.ts');
       return searchSeeds((seed) => throwFailure(simulateSeed({ seed }).failure), seeds);
     }
     case 'divergence': {
-      const { simulateDivergence } = await import('../../../src/simulation/seed.js');
+      const { simulateDivergence } = await import('../../../src/simulation/seed.ts');
       return searchSeeds((seed) => throwFailure(simulateDivergence({ seed }).failure), seeds);
     }
     case 'control plane':
@@ -62,43 +62,43 @@ export async function search({
         (await crashEverywhere(durability, maximumSeeds, recordedSeed)) ?? crashEverywhere(durability, maximumSeeds)
       );
     case 'stability':
-      return searchSeeds((await import('./stability.js')).disturb, seeds);
+      return searchSeeds((await import('./stability.ts')).disturb, seeds);
     case 'exactly once':
-      return searchSeeds((await import('./exactly-once.js')).repeatWrites, seeds);
+      return searchSeeds((await import('./exactly-once.ts')).repeatWrites, seeds);
     case 'client':
-      return searchSeeds((await import('./client.js')).write, seeds);
+      return searchSeeds((await import('./client.ts')).write, seeds);
     case 'transport':
-      return searchSeeds((await import('./transport.js')).carry, seeds);
+      return searchSeeds((await import('./transport.ts')).carry, seeds);
     case 'metadata':
-      return searchSeeds((await import('./metadata.js')).operate, seeds);
+      return searchSeeds((await import('./metadata.ts')).operate, seeds);
     case 'quorum':
-      return searchSeeds((await import('./quorum.js')).countByHand, seeds);
+      return searchSeeds((await import('./quorum.ts')).countByHand, seeds);
     case 'brokers':
     case 'share groups': {
-      const { simulateReplication } = await import('../../../src/simulation/replication/replication.js');
+      const { simulateReplication } = await import('../../../src/simulation/replication/replication.ts');
       return searchSeeds((seed) => {
         throwFailure(simulateReplication({ seed, shares: detector === 'share groups' }).failure);
       }, seeds);
     }
     case 'helpers': {
-      const { simulateHelpers } = await import('../../../src/simulation/replication/helper-calls.js');
+      const { simulateHelpers } = await import('../../../src/simulation/replication/helper-calls.ts');
       return searchSeeds((seed) => throwFailure(simulateHelpers({ seed }).failure), seeds);
     }
     case 'offsets': {
-      const { simulateOffsetFetches } = await import('../../../src/simulation/replication/offset-fetches.js');
+      const { simulateOffsetFetches } = await import('../../../src/simulation/replication/offset-fetches.ts');
       return searchSeeds((seed) => throwFailure(simulateOffsetFetches({ seed }).failure), seeds);
     }
     case 'upgrades': {
-      const { createUpgradeWorkload } = await import('./upgrades.js');
-      const { simulate } = await import('../../../src/simulation/simulation.js');
+      const { createUpgradeWorkload } = await import('./upgrades.ts');
+      const { simulate } = await import('../../../src/simulation/simulation.ts');
       return searchSeeds((seed) => throwFailure(simulate({ seed, workload: createUpgradeWorkload() }).failure), seeds);
     }
     case 'etcd snapshots': {
-      const { saveSnapshots } = await import('./etcd-snapshots.js');
+      const { saveSnapshots } = await import('./etcd-snapshots.ts');
       return searchSeeds((seed) => saveSnapshots(seed).then(() => undefined), seeds);
     }
     case 'etcd log': {
-      const { shareLog } = await import('./etcd-log.js');
+      const { shareLog } = await import('./etcd-log.ts');
       return searchSeeds((seed) => void shareLog(seed), seeds);
     }
   }
@@ -124,12 +124,12 @@ function describe(error: unknown): { readonly check: string; readonly message: s
 
 /** The metadata, its controllers and brokers. */
 async function controlPlane(nodes: number | undefined): Promise<TrySeed> {
-  const { metadataWorkload } = await import('../../../src/simulation/workloads/metadata-workload.js');
+  const { metadataWorkload } = await import('../../../src/simulation/workloads/metadata-workload.ts');
   return simulation({ nodes, workload: metadataWorkload });
 }
 
 async function simulation({ nodes, workload }: Simulated): Promise<TrySeed> {
-  const { simulate } = await import('../../../src/simulation/simulation.js');
+  const { simulate } = await import('../../../src/simulation/simulation.ts');
   return (seed) => {
     const { failure } = simulate({
       seed,
@@ -149,7 +149,7 @@ async function crashEverywhere(
   maximumCalls: number,
   firstCall = 1,
 ): Promise<Found | null> {
-  const { crashAtEveryCall } = await import('../disk/every-disk-call.js');
+  const { crashAtEveryCall } = await import('../disk/every-disk-call.ts');
   const { calls, failure } = crashAtEveryCall(1, durability, firstCall);
   return failure === null || calls > maximumCalls ? null : { seeds: calls, check: 'recovery', message: failure };
 }

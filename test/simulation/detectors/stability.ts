@@ -3,12 +3,12 @@
  * direction or both, a leader cut off or dead, a member removed or promoted without its knowledge, a transfer to an
  * unreachable node, or a majority that restarts with any possible logs, terms and votes.
  */
-import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
-import { hasCommittedInTerm } from '../../../src/consensus/raft/read-index.js';
-import { configurationOf, memberOf, storedState, textPayloads } from '../../consensus/raft/support/network.js';
-import { demand } from './finding.js';
-import { wakeSurvivors } from './survivors.js';
-import { TimedCluster, nodeOf, type TimedNode } from './timed-cluster.js';
+import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.ts';
+import { hasCommittedInTerm } from '../../../src/consensus/raft/read-index.ts';
+import { configurationOf, memberOf, storedState, textPayloads } from '../../consensus/raft/support/network.ts';
+import { demand } from './finding.ts';
+import { wakeSurvivors } from './survivors.ts';
+import { TimedCluster, nodeOf, type TimedNode } from './timed-cluster.ts';
 
 const LONG = 40;
 /** There must be a leader again within this many election time-outs, which is at least ten rounds. */

@@ -3,15 +3,15 @@
  * must be elected, and all must reach its log, with at most one refused append for each term in either log (end of
  * paper 5.3).
  */
-import { must } from '../../../src/base/errors/assert.js';
-import type { EntryRun } from '../../../src/consensus/raft/entries.js';
-import { packConfiguration, majorityOf } from '../../../src/consensus/raft/configuration.js';
-import { lastLogIndex, lastLogTerm } from '../../../src/consensus/raft/log.js';
-import type { Configuration, Member } from '../../../src/consensus/raft/messages.js';
-import { drawChance, drawInteger, type Random } from '../../../src/base/random/random.js';
-import { configurationOf, memberOf, storedState, textPayloads } from '../../consensus/raft/support/network.js';
-import { demand } from './finding.js';
-import { TimedCluster, type TimedNode } from './timed-cluster.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { EntryRun } from '../../../src/consensus/raft/entries.ts';
+import { packConfiguration, majorityOf } from '../../../src/consensus/raft/configuration.ts';
+import { lastLogIndex, lastLogTerm } from '../../../src/consensus/raft/log.ts';
+import type { Configuration, Member } from '../../../src/consensus/raft/messages.ts';
+import { drawChance, drawInteger, type Random } from '../../../src/base/random/random.ts';
+import { configurationOf, memberOf, storedState, textPayloads } from '../../consensus/raft/support/network.ts';
+import { demand } from './finding.ts';
+import { TimedCluster, type TimedNode } from './timed-cluster.ts';
 
 const ELECTION_LIMIT = 30;
 const CATCH_UP_LIMIT = 10;

@@ -3,9 +3,9 @@
  * Nothing else fails, so the checks can be exact. This is not the swarm of `src/simulation`, whose faults never end.
  * Each input is a separate turn, and each vote request arrives twice.
  */
-import { must } from '../../../src/base/errors/assert.js';
-import { createRaft, type RaftState, type StoredState } from '../../../src/consensus/raft/state.js';
-import { defaultRaftLimits } from '../../../src/consensus/raft/limits.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { createRaft, type RaftState, type StoredState } from '../../../src/consensus/raft/state.ts';
+import { defaultRaftLimits } from '../../../src/consensus/raft/limits.ts';
 import type {
   Input,
   Member,
@@ -14,12 +14,12 @@ import type {
   ReadResponse,
   RequestResponse,
   TimerCommand,
-} from '../../../src/consensus/raft/messages.js';
-import { timerDelayMs } from '../../../src/consensus/raft/timers.js';
-import { performTurn, type TurnEffect } from '../../../src/consensus/raft/turn.js';
-import { drawFraction, drawInteger, type Random } from '../../../src/base/random/random.js';
-import { createEventQueue, happenNext, schedule } from '../../../src/simulation/event-queue.js';
-import { checkAnswers, checkElectionTimer } from './turn-checks.js';
+} from '../../../src/consensus/raft/messages.ts';
+import { timerDelayMs } from '../../../src/consensus/raft/timers.ts';
+import { performTurn, type TurnEffect } from '../../../src/consensus/raft/turn.ts';
+import { drawFraction, drawInteger, type Random } from '../../../src/base/random/random.ts';
+import { createEventQueue, happenNext, schedule } from '../../../src/simulation/event-queue.ts';
+import { checkAnswers, checkElectionTimer } from './turn-checks.ts';
 
 const ELECTION_TIMEOUT_MS = 100;
 const MAXIMUM_DELAY_MS = 1;

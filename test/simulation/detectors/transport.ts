@@ -3,14 +3,14 @@
  * between ports. A live node must receive messages only from the life that it is connected to, and only those for its
  * own life.
  */
-import { must } from '../../../src/base/errors/assert.js';
-import type { Member, RaftMessage } from '../../../src/consensus/raft/messages.js';
-import { createEndpoint, type Endpoint } from '../../../src/consensus/transport/endpoint.js';
-import { createLink, nextWakeUp, takePosts, type Link } from '../../../src/consensus/transport/link-state.js';
-import { attach, cut, detached, heal, receive, setFaults, wake } from '../../../src/consensus/transport/link.js';
-import type { Hello, LinkToNode, NodeToLink } from '../../../src/consensus/transport/messages.js';
-import { createRandom, drawChance, drawFraction, drawInteger, type Random } from '../../../src/base/random/random.js';
-import { demand } from './finding.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { Member, RaftMessage } from '../../../src/consensus/raft/messages.ts';
+import { createEndpoint, type Endpoint } from '../../../src/consensus/transport/endpoint.ts';
+import { createLink, nextWakeUp, takePosts, type Link } from '../../../src/consensus/transport/link-state.ts';
+import { attach, cut, detached, heal, receive, setFaults, wake } from '../../../src/consensus/transport/link.ts';
+import type { Hello, LinkToNode, NodeToLink } from '../../../src/consensus/transport/messages.ts';
+import { createRandom, drawChance, drawFraction, drawInteger, type Random } from '../../../src/base/random/random.ts';
+import { demand } from './finding.ts';
 
 const STEPS = 300;
 const PEACE_STEPS = 2_000;

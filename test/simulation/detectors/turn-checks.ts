@@ -1,7 +1,7 @@
 /** Checks on a single turn of one node in answer to one message, independent of earlier events. */
-import type { Member, RaftMessage, VoteResponse, Role } from '../../../src/consensus/raft/messages.js';
-import type { TurnEffect } from '../../../src/consensus/raft/turn.js';
-import { demand } from './finding.js';
+import type { Member, RaftMessage, VoteResponse, Role } from '../../../src/consensus/raft/messages.ts';
+import type { TurnEffect } from '../../../src/consensus/raft/turn.ts';
+import { demand } from './finding.ts';
 
 interface Before {
   readonly role: Role;

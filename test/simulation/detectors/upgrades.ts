@@ -2,15 +2,15 @@
  * Upgrades of a definition among its commands, under all faults of the simulator. Upgrades race and repeat, as those of
  * several processes do. A model that shares no code with the replica gives the result of each entry.
  */
-import { must } from '../../../src/base/errors/assert.js';
-import { drawChance, drawInteger } from '../../../src/base/random/random.js';
-import { DEFINED, type DefinedMachine } from '../../../src/consensus/state-machine/state-machine.js';
-import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.js';
-import { demand } from '../../../src/simulation/checks/violation.js';
-import type { Workload } from '../../../src/simulation/workloads/workload.js';
-import type { Replica } from '../../../src/definitions/definition.js';
-import { decodeValue, encodeCall } from '../../../src/definitions/format.js';
-import { v1, v2, v3 } from '../../support/machines/till.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { drawChance, drawInteger } from '../../../src/base/random/random.ts';
+import { DEFINED, type DefinedMachine } from '../../../src/consensus/state-machine/state-machine.ts';
+import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.ts';
+import { demand } from '../../../src/simulation/checks/violation.ts';
+import type { Workload } from '../../../src/simulation/workloads/workload.ts';
+import type { Replica } from '../../../src/definitions/definition.ts';
+import { decodeValue, encodeCall } from '../../../src/definitions/format.ts';
+import { v1, v2, v3 } from '../../support/machines/till.ts';
 
 const UPGRADE_RATE = 0.03;
 

@@ -3,14 +3,14 @@
  * sectors or the last sectors, at each possible place. After recovery, everything that earlier calls had promised must
  * be there, and nothing else except the whole write that was interrupted.
  */
-import type { Disk as Ledger } from '../../../src/simulation/disk/disk.js';
-import type { DiskCall, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
-import { allSurvives, nothingSurvives, type Survival } from '../../../src/simulation/disk/survival.js';
-import { must } from '../../../src/base/errors/assert.js';
-import type { FileDurability } from '../../../src/consensus/storage/storage.js';
-import { difference, diskOfNewNode, perform, recoverNode, writeOn, type RecoveredNode } from './recovered-node.js';
-import { planSteps, type StorageStep } from './storage-run.js';
-import { survivesFrom, survivesUpTo } from './survivals.js';
+import type { Disk as Ledger } from '../../../src/simulation/disk/disk.ts';
+import type { DiskCall, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.ts';
+import { allSurvives, nothingSurvives, type Survival } from '../../../src/simulation/disk/survival.ts';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { FileDurability } from '../../../src/consensus/storage/storage.ts';
+import { difference, diskOfNewNode, perform, recoverNode, writeOn, type RecoveredNode } from './recovered-node.ts';
+import { planSteps, type StorageStep } from './storage-run.ts';
+import { survivesFrom, survivesUpTo } from './survivals.ts';
 
 export interface CrashReport {
   /** Calls at which the node crashed. */

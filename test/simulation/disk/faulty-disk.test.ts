@@ -1,11 +1,11 @@
 /** The faulty disk: synced data stay, and a crash keeps exactly the chosen part of the rest. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../../src/base/errors/errors.js';
-import { createRandom } from '../../../src/base/random/random.js';
-import { DiskCrash, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
-import { allSurvives, drawSurvival, nothingSurvives, type Survival } from '../../../src/simulation/disk/survival.js';
-import { survivesFrom, survivesUpTo } from './survivals.js';
+import { ClusterError } from '../../../src/base/errors/errors.ts';
+import { createRandom } from '../../../src/base/random/random.ts';
+import { DiskCrash, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.ts';
+import { allSurvives, drawSurvival, nothingSurvives, type Survival } from '../../../src/simulation/disk/survival.ts';
+import { survivesFrom, survivesUpTo } from './survivals.ts';
 
 const SECTOR = 512;
 

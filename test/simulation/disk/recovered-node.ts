@@ -1,20 +1,20 @@
 /**
  * The files of one node on a faulty disk. They are created, changed and recovered, and then compared with the ledger.
  */
-import { lastIndexOf, payloadAt } from '../../../src/consensus/raft/entries.js';
-import { sameMember } from '../../../src/consensus/raft/configuration.js';
-import type { StoredState } from '../../../src/consensus/raft/state.js';
-import { digestBytes } from '../../../src/simulation/digest.js';
-import { lastWrittenIndex, recover, writtenTermAt, type Disk as Ledger } from '../../../src/simulation/disk/disk.js';
-import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
-import { createLogFiles, openLogFiles } from '../../../src/consensus/storage/log-files.js';
+import { lastIndexOf, payloadAt } from '../../../src/consensus/raft/entries.ts';
+import { sameMember } from '../../../src/consensus/raft/configuration.ts';
+import type { StoredState } from '../../../src/consensus/raft/state.ts';
+import { digestBytes } from '../../../src/simulation/digest.ts';
+import { lastWrittenIndex, recover, writtenTermAt, type Disk as Ledger } from '../../../src/simulation/disk/disk.ts';
+import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.ts';
+import { createLogFiles, openLogFiles } from '../../../src/consensus/storage/log-files.ts';
 import {
   createSnapshotWriter,
   newestSnapshot,
   openSnapshotFile,
-} from '../../../src/consensus/storage/snapshot-files.js';
-import type { FileDurability, LogStorage } from '../../../src/consensus/storage/storage.js';
-import { bootstrap, copyLedger, type Operation } from './storage-run.js';
+} from '../../../src/consensus/storage/snapshot-files.ts';
+import type { FileDurability, LogStorage } from '../../../src/consensus/storage/storage.ts';
+import { bootstrap, copyLedger, type Operation } from './storage-run.ts';
 
 const folder = 'node-1';
 const identity = { clusterId: 'cluster', member: { id: 1, incarnation: 'a' } };

@@ -3,9 +3,9 @@
  * received, compactions, records larger than a segment. The ledger (`disk.ts` of the simulator), which knows nothing of
  * files, records the expected state.
  */
-import { createRandom, drawChance, drawInteger } from '../../../src/base/random/random.js';
-import { EntryKind, packPayloads, type EntryRun } from '../../../src/consensus/raft/entries.js';
-import type { Configuration, Member, SnapshotDescription, Persist } from '../../../src/consensus/raft/messages.js';
+import { createRandom, drawChance, drawInteger } from '../../../src/base/random/random.ts';
+import { EntryKind, packPayloads, type EntryRun } from '../../../src/consensus/raft/entries.ts';
+import type { Configuration, Member, SnapshotDescription, Persist } from '../../../src/consensus/raft/messages.ts';
 import {
   createDisk,
   lastWrittenIndex,
@@ -13,8 +13,8 @@ import {
   write,
   writtenTermAt,
   type Disk as Ledger,
-} from '../../../src/simulation/disk/disk.js';
-import { must } from '../../../src/base/errors/assert.js';
+} from '../../../src/simulation/disk/disk.ts';
+import { must } from '../../../src/base/errors/assert.ts';
 
 export type Operation =
   | { readonly kind: 'persist'; readonly persist: Persist }

@@ -1,5 +1,5 @@
 /** The crashes that tests try one by one. */
-import type { Survival } from '../../../src/simulation/disk/survival.js';
+import type { Survival } from '../../../src/simulation/disk/survival.ts';
 
 /** Torn: only the first `changes` survive. */
 export function survivesUpTo(changes: number): Survival {

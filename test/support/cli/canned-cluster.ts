@@ -1,6 +1,6 @@
 /** The answers of a cluster of three nodes over HTTP, by method and path below /v1, for tests without a cluster. */
-import { decodeMembers } from '../../../src/metadata/groups/readers.js';
-import { defaultTopicConfig } from '../../../src/index.js';
+import { decodeMembers } from '../../../src/metadata/groups/readers.ts';
+import { defaultTopicConfig } from '../../../src/index.ts';
 import type {
   BalanceReport,
   BrokerCounts,
@@ -13,7 +13,7 @@ import type {
   NodeStatus,
   PartitionInfo,
   TopicInfo,
-} from '../../../src/index.js';
+} from '../../../src/index.ts';
 
 const CREATED_AT = Date.UTC(2026, 0, 2, 3, 4, 5);
 

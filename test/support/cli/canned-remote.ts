@@ -3,13 +3,13 @@
  * answers.
  */
 import * as assert from 'uvu/assert';
-import { resultText } from '../../../src/cli/remote/verb-result.js';
-import { parseCommandLine } from '../../../src/cli/command-line.js';
-import { CommandError } from '../../../src/cli/errors.js';
-import type { Remote } from '../../../src/cli/remote/remote.js';
-import { coloursFor } from '../../../src/cli/output/screen.js';
-import type { RemoteRequest } from '../../../src/cli/remote/verbs.js';
-import { cannedAnswers } from './canned-cluster.js';
+import { resultText } from '../../../src/cli/remote/verb-result.ts';
+import { parseCommandLine } from '../../../src/cli/command-line.ts';
+import { CommandError } from '../../../src/cli/errors.ts';
+import type { Remote } from '../../../src/cli/remote/remote.ts';
+import { coloursFor } from '../../../src/cli/output/screen.ts';
+import type { RemoteRequest } from '../../../src/cli/remote/verbs.ts';
+import { cannedAnswers } from './canned-cluster.ts';
 
 const plain = coloursFor({ write: () => true }, { NO_COLOR: '1' });
 

@@ -1,5 +1,5 @@
 /** The commands as the program's own help lists them, so that tests cannot miss any. */
-import { parseCommandLine } from '../../../src/cli/command-line.js';
+import { parseCommandLine } from '../../../src/cli/command-line.ts';
 
 export interface Verb {
   /** "topic create" */

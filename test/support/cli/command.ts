@@ -4,7 +4,7 @@ import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
-import { eventually, withDeadline } from '../deadline.js';
+import { eventually, withDeadline } from '../deadline.ts';
 
 export const mainFile = fileURLToPath(new URL('../../../src/cli/main.js', import.meta.url));
 

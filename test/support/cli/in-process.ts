@@ -4,13 +4,13 @@
  */
 import { setImmediate } from 'node:timers/promises';
 import * as assert from 'uvu/assert';
-import { rewordWarningsWith } from '../../../src/base/errors/warn.js';
-import { parseCommandLine, type Request } from '../../../src/cli/command-line.js';
-import { describeError, ExitCode, exitCodeOf, remark } from '../../../src/cli/errors.js';
-import type { Terminal } from '../../../src/cli/output/terminal.js';
-import { warningInCommandTerms } from '../../../src/cli/rewording.js';
-import { withDeadline } from '../deadline.js';
-import type { CommandResult } from './command.js';
+import { rewordWarningsWith } from '../../../src/base/errors/warn.ts';
+import { parseCommandLine, type Request } from '../../../src/cli/command-line.ts';
+import { describeError, ExitCode, exitCodeOf, remark } from '../../../src/cli/errors.ts';
+import type { Terminal } from '../../../src/cli/output/terminal.ts';
+import { warningInCommandTerms } from '../../../src/cli/rewording.ts';
+import { withDeadline } from '../deadline.ts';
+import type { CommandResult } from './command.ts';
 
 type Environment = Readonly<Record<string, string>>;
 
@@ -88,10 +88,10 @@ async function answer(request: Request, terminal: Terminal): Promise<number> {
     case 'up machine':
       throw new Error(`${request.command} needs a process of its own.`);
     case 'up':
-      return (await import('../../../src/cli/up/up.js')).up(request, terminal);
+      return (await import('../../../src/cli/up/up.ts')).up(request, terminal);
     case 'remote':
-      return (await import('../../../src/cli/remote/work-remote.js')).workRemote(request, terminal);
+      return (await import('../../../src/cli/remote/work-remote.ts')).workRemote(request, terminal);
     default:
-      return (await import('../../../src/cli/data/offline.js')).workOffline(request, terminal);
+      return (await import('../../../src/cli/data/offline.ts')).workOffline(request, terminal);
   }
 }

@@ -1,5 +1,5 @@
 /** Runs `conclave up` on a free port, and always ends it. */
-import { startCommand, type RunningCommand } from './command.js';
+import { startCommand, type RunningCommand } from './command.ts';
 
 export interface RunningUp extends RunningCommand {
   readonly url: string;

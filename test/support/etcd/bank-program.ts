@@ -3,8 +3,8 @@
  * acknowledged one with its position. Arguments: its name, and the options as JSON.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { connectStateMachine, type ClusterError, type ConnectOptions } from '../../../src/index.js';
-import bank from '../machines/bank-machine.js';
+import { connectStateMachine, type ClusterError, type ConnectOptions } from '../../../src/index.ts';
+import bank from '../machines/bank-machine.ts';
 
 const CLIENTS = 8;
 const [name = '', options = ''] = process.argv.slice(2);

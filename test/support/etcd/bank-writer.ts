@@ -1,8 +1,8 @@
 /** Runs `bank-program.ts` in a process of its own, and collects the position of each note that it acknowledges. */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import type { ConnectOptions } from '../../../src/index.js';
-import { eventually } from '../deadline.js';
+import type { ConnectOptions } from '../../../src/index.ts';
+import { eventually } from '../deadline.ts';
 
 /** `program`: that of another release. */
 export function startWriter(

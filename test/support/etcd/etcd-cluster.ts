@@ -9,12 +9,12 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { findProgram } from '../../../bench/peers/availability.js';
-import { etcdArguments, etcdEnvironment, staticMembers, type EtcdFlags } from '../../../bench/peers/etcd-members.js';
-import { findFreePorts } from '../../../bench/peers/free-ports.js';
-import { must } from '../../../src/base/errors/assert.js';
-import { eventually } from '../deadline.js';
-import { startRelay, type RelaySettings } from './relay.js';
+import { findProgram } from '../../../bench/peers/availability.ts';
+import { etcdArguments, etcdEnvironment, staticMembers, type EtcdFlags } from '../../../bench/peers/etcd-members.ts';
+import { findFreePorts } from '../../../bench/peers/free-ports.ts';
+import { must } from '../../../src/base/errors/assert.ts';
+import { eventually } from '../deadline.ts';
+import { startRelay, type RelaySettings } from './relay.ts';
 
 /** The system stops each thread of a process separately, and one of them may still be answering. */
 const STOP_MS = 100;

@@ -1,5 +1,5 @@
 /** The messages between a store in a separate process and the process that started it. */
-import type { ErrorCode, WatchedChange } from '../../../src/index.js';
+import type { ErrorCode, WatchedChange } from '../../../src/index.ts';
 
 export interface StoreCall {
   readonly id: number;

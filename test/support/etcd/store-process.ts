@@ -5,16 +5,16 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { ClusterError, type ConnectedStore, type ConnectOptions } from '../../../src/index.js';
-import { must } from '../../../src/base/errors/assert.js';
-import { eventually, withDeadline } from '../deadline.js';
+import { ClusterError, type ConnectedStore, type ConnectOptions } from '../../../src/index.ts';
+import { must } from '../../../src/base/errors/assert.ts';
+import { eventually, withDeadline } from '../deadline.ts';
 import {
   OPENING,
   type Acknowledgement,
   type CallFailure,
   type ProgramMessage,
   type Watched,
-} from './store-messages.js';
+} from './store-messages.ts';
 
 const program = fileURLToPath(new URL('store-program.js', import.meta.url));
 const OPENING_MS = 120_000;

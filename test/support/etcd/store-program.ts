@@ -3,8 +3,8 @@
  * the store's methods by messages. The program can also write continuously, and collect the changes of a watch.
  */
 import { randomUUID } from 'node:crypto';
-import { ClusterError, connectStore, type ConnectOptions, type WatchedChange } from '../../../src/index.js';
-import { OPENING, type CallFailure, type ProgramMessage, type StoreCall, type Watched } from './store-messages.js';
+import { ClusterError, connectStore, type ConnectOptions, type WatchedChange } from '../../../src/index.ts';
+import { OPENING, type CallFailure, type ProgramMessage, type StoreCall, type Watched } from './store-messages.ts';
 
 const options = JSON.parse(process.argv[2] ?? '{}') as ConnectOptions;
 /** The limit of each attempt before the same write is repeated. */

@@ -2,13 +2,13 @@
 import { randomUUID } from 'node:crypto';
 import type { Test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ConnectOptions, EtcdStatus } from '../../../src/index.js';
-import { must } from '../../../src/base/errors/assert.js';
-import { registerBrokers, rethrowPrintable } from '../clusters.js';
-import { eventually, withDeadline } from '../deadline.js';
-import { etcdProgram, startEtcdCluster, type EtcdCluster, type EtcdSettings } from './etcd-cluster.js';
-import { StoreProcess } from './store-process.js';
-import type { Watched } from './store-messages.js';
+import type { ConnectOptions, EtcdStatus } from '../../../src/index.ts';
+import { must } from '../../../src/base/errors/assert.ts';
+import { registerBrokers, rethrowPrintable } from '../clusters.ts';
+import { eventually, withDeadline } from '../deadline.ts';
+import { etcdProgram, startEtcdCluster, type EtcdCluster, type EtcdSettings } from './etcd-cluster.ts';
+import { StoreProcess } from './store-process.ts';
+import type { Watched } from './store-messages.ts';
 
 const BROKERS = 3;
 

@@ -3,11 +3,11 @@
  * the lock of the data folder has been renewed several times. Arguments: the broker's address, and the lock file.
  */
 import { readFileSync } from 'node:fs';
-import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
-import { describeQuorum, metadata } from '../../../src/kafka/protocol/schemas/cluster.js';
-import { initProducerId } from '../../../src/kafka/protocol/schemas/records.js';
-import { eventually } from '../deadline.js';
-import { ask } from './kafka-client.js';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.ts';
+import { describeQuorum, metadata } from '../../../src/kafka/protocol/schemas/cluster.ts';
+import { initProducerId } from '../../../src/kafka/protocol/schemas/records.ts';
+import { eventually } from '../deadline.ts';
+import { ask } from './kafka-client.ts';
 
 const [address, lock = ''] = process.argv.slice(2);
 const beats = new Set<string>();

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findProgram } from '../../../bench/peers/availability.js';
+import { findProgram } from '../../../bench/peers/availability.ts';
 
 export interface Certificates {
   readonly caFile: string;

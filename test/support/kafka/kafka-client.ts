@@ -1,26 +1,26 @@
 /** Single requests to a broker, in APIs and versions that no available client sends. */
-import { askBroker } from '../../../src/kafka/client/connection.js';
-import type { Api } from '../../../src/kafka/protocol/api.js';
-import type { Draft, Fields, Message } from '../../../src/kafka/protocol/fields.js';
-import { textToBytes } from '../../../src/metadata/groups/bytes-as-text.js';
-import { writeSubscription } from '../../../src/metadata/groups/consumer-data.js';
-import { withDeadline } from '../deadline.js';
+import { askBroker } from '../../../src/kafka/client/connection.ts';
+import type { Api } from '../../../src/kafka/protocol/api.ts';
+import type { Draft, Fields, Message } from '../../../src/kafka/protocol/fields.ts';
+import { textToBytes } from '../../../src/metadata/groups/bytes-as-text.ts';
+import { writeSubscription } from '../../../src/metadata/groups/consumer-data.ts';
+import { withDeadline } from '../deadline.ts';
 
-export * from '../../../src/kafka/protocol/schemas/administration.js';
-export * from '../../../src/kafka/protocol/schemas/cluster.js';
-export * from '../../../src/kafka/protocol/schemas/groups.js';
-export * from '../../../src/kafka/protocol/schemas/quotas.js';
-export * from '../../../src/kafka/protocol/schemas/records.js';
-export * from '../../../src/kafka/protocol/schemas/security.js';
-export * from '../../../src/kafka/protocol/schemas/share-groups.js';
-export * from '../../../src/kafka/protocol/schemas/share-records.js';
-export * from '../../../src/kafka/protocol/schemas/transactions.js';
-export { Connection } from '../../../src/kafka/client/connection.js';
-export { ErrorCode, errorName } from '../../../src/kafka/protocol/error-codes.js';
-export { FrameAssembler } from '../../../src/kafka/protocol/frame-assembler.js';
-export { readResponse, writeRequest } from '../../../src/kafka/protocol/frames.js';
-export { NO_UUID } from '../../../src/kafka/protocol/fields.js';
-export { batchOf } from '../../../src/kafka/protocol/records.js';
+export * from '../../../src/kafka/protocol/schemas/administration.ts';
+export * from '../../../src/kafka/protocol/schemas/cluster.ts';
+export * from '../../../src/kafka/protocol/schemas/groups.ts';
+export * from '../../../src/kafka/protocol/schemas/quotas.ts';
+export * from '../../../src/kafka/protocol/schemas/records.ts';
+export * from '../../../src/kafka/protocol/schemas/security.ts';
+export * from '../../../src/kafka/protocol/schemas/share-groups.ts';
+export * from '../../../src/kafka/protocol/schemas/share-records.ts';
+export * from '../../../src/kafka/protocol/schemas/transactions.ts';
+export { Connection } from '../../../src/kafka/client/connection.ts';
+export { ErrorCode, errorName } from '../../../src/kafka/protocol/error-codes.ts';
+export { FrameAssembler } from '../../../src/kafka/protocol/frame-assembler.ts';
+export { readResponse, writeRequest } from '../../../src/kafka/protocol/frames.ts';
+export { NO_UUID } from '../../../src/kafka/protocol/fields.ts';
+export { batchOf } from '../../../src/kafka/protocol/records.ts';
 
 const DEADLINE_MS = 120_000;
 

@@ -3,9 +3,9 @@
  * once, into a cache outside the project.
  */
 import { basename } from 'node:path';
-import { javaArguments, KAFKA_VERSION, kafkaJarsFolder, SHORT_RUN } from '../../../bench/kafka/jars.js';
-import { findProgram } from '../../../bench/peers/availability.js';
-import { download } from '../project/downloads.js';
+import { javaArguments, KAFKA_VERSION, kafkaJarsFolder, SHORT_RUN } from '../../../bench/kafka/jars.ts';
+import { findProgram } from '../../../bench/peers/availability.ts';
+import { download } from '../project/downloads.ts';
 
 export type Artifact = readonly [group: string, name: string, version: string, classifier?: string];
 

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server } from 'node:net';
 import { Kafka, logLevel, Partitioners, type KafkaConfig } from 'kafkajs';
-import { addressText } from '../../../src/kafka/broker/endpoints.js';
+import { addressText } from '../../../src/kafka/broker/endpoints.ts';
 
 /** Stands in for the name of a container. Only Linux has other loopback addresses by itself. */
 export const CONTAINER = process.platform === 'linux' ? '127.0.0.2' : '127.0.0.1';

@@ -1,7 +1,7 @@
 /** Logins with tokens, over a plain connection, and an identity provider's signatures. */
 import { constants, createHmac, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
-import { saslAuthenticate, saslHandshake } from '../../../src/kafka/protocol/schemas/authentication.js';
-import { Connection, errorName } from './kafka-client.js';
+import { saslAuthenticate, saslHandshake } from '../../../src/kafka/protocol/schemas/authentication.ts';
+import { Connection, errorName } from './kafka-client.ts';
 
 export const bearer = (token: string, actingFor = ''): string => `n,${actingFor},\x01auth=Bearer ${token}\x01\x01`;
 

@@ -1,6 +1,6 @@
 /** A transaction of kafkajs that has written one message to partition 0, and stays open. */
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
-import type { Cluster } from '../../../src/index.js';
+import type { Cluster } from '../../../src/index.ts';
 
 export async function openTransaction(cluster: Cluster, topic: string): Promise<{ commit(): Promise<void> }> {
   const producer = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING }).producer({

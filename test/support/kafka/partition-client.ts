@@ -1,8 +1,8 @@
 /** A client that stays connected to one broker, and reads and writes partition 0 of a topic by single requests. */
-import { must } from '../../../src/base/errors/assert.js';
-import type { Cluster } from '../../../src/index.js';
-import { batchesIn, readHeader } from '../../../src/kafka/protocol/record-batch.js';
-import * as kafka from './kafka-client.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import type { Cluster } from '../../../src/index.ts';
+import { batchesIn, readHeader } from '../../../src/kafka/protocol/record-batch.ts';
+import * as kafka from './kafka-client.ts';
 
 /** The last version in which Produce and Fetch name their topics. */
 const BY_NAME = 12;

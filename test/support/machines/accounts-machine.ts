@@ -1,5 +1,5 @@
 /** A definition with any number of versions, whose results repeat their arguments. Its URL selects the version. */
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 export interface Account {
   readonly key: string;

@@ -1,5 +1,5 @@
 /** A defined state machine. With `?without=NAME` in its URL it lacks that command, and `?name=NAME` renames it. */
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 const { searchParams } = new URL(import.meta.url);
 

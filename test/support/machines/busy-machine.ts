@@ -1,6 +1,6 @@
 /** A correct definition with all kinds of writes, also of the clock and random numbers. `?version=N` adds versions. */
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
-import { change, initial, show } from '../../definitions/random-commands.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
+import { change, initial, show } from '../../definitions/random-commands.ts';
 
 const first = defineStateMachine({
   name: 'busy',

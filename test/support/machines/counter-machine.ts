@@ -2,7 +2,7 @@
  * The smallest state machine: it adds the first byte of each entry and returns the sum. It throws on 255, which a test
  * uses as a bug.
  */
-import type { StateMachine } from '../../../src/index.js';
+import type { StateMachine } from '../../../src/index.ts';
 
 export const name = 'counter';
 

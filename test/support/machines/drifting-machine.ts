@@ -2,7 +2,7 @@
  * A definition whose results depend on its URL. `?step=N` is what `add` adds. With `?id=TEXT` it has version 2, whose
  * migration stores that text, as if it were random.
  */
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 const { searchParams } = new URL(import.meta.url);
 const step = Number(searchParams.get('step') ?? 1);

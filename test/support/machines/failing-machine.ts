@@ -1,6 +1,6 @@
 /** A definition whose calls block, crash or diverge on request. */
 import { randomUUID } from 'node:crypto';
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 const THREAD = randomUUID();
 

@@ -1,5 +1,5 @@
 /** A definition whose state can fill its thread's heap. */
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 export default defineStateMachine({
   name: 'growing',

@@ -1,6 +1,6 @@
 /** A definition with `args`. `?v2` in its URL gives the next version, whose `book` takes a number as the room. */
 import { z } from 'zod';
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 const guest = z.object({
   name: z.string(),

@@ -1,6 +1,6 @@
 /** A definition whose commands read the clock and random sources. With `?real` in its URL, they get the real ones. */
 import { randomBytes, randomInt } from 'node:crypto';
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 const { random } = Math;
 const LoadedDate = Date;

@@ -1,5 +1,5 @@
 /** Job queues. The query `runs` tells how often the others have run in its thread. */
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 let runs = 0;
 

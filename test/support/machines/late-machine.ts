@@ -4,4 +4,4 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 while (existsSync(new URL(import.meta.url).searchParams.get('gate') ?? '')) await sleep(10);
 
-export { default } from './bank-machine.js';
+export { default } from './bank-machine.ts';

@@ -1,7 +1,7 @@
 /** A state machine whose errors show its state and a path. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 export default defineStateMachine({
   name: 'leaky',

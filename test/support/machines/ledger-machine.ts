@@ -2,7 +2,7 @@
  * A definition whose URL changes its code: `?refused=N` makes `add(N)` throw, `?version=N` adds versions, and `?skewed`
  * changes what their migrations return. With `?lossy=N`, the migration to version N loses all amounts.
  */
-import { currentNodeId, defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { currentNodeId, defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 const { searchParams } = new URL(import.meta.url);
 

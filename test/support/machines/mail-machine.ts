@@ -1,6 +1,6 @@
 /** Its errors quote a customer's address. */
 import { z } from 'zod';
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 export default defineStateMachine({
   name: 'mail',

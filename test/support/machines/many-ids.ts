@@ -1,5 +1,5 @@
 /** Fills the table of request ids, so that earlier results are dropped. */
-import { MAX_REQUEST_IDS } from '../../../src/consensus/state-machine/request-id-table.js';
+import { MAX_REQUEST_IDS } from '../../../src/consensus/state-machine/request-id-table.ts';
 
 export const ALREADY_PROCESSED = (error: { code?: string; details?: { reason?: string } }): boolean =>
   error.code === 'InvalidArgument' && error.details?.reason === 'alreadyProcessed';

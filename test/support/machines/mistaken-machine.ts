@@ -2,7 +2,7 @@
  * A replicated set with the mistakes that authors of state machines typically make. An entry is a value and 1 to add or
  * 0 to delete it. As a module for a cluster, it has the mistake that the query of its URL names.
  */
-import type { StateMachine } from '../../../src/index.js';
+import type { StateMachine } from '../../../src/index.ts';
 
 interface State {
   values: Set<number>;

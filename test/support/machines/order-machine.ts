@@ -1,6 +1,6 @@
 /** A definition whose replicas differ on request. */
 import { threadId } from 'node:worker_threads';
-import { currentNodeId, defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { currentNodeId, defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 export default defineStateMachine({
   name: 'orders',

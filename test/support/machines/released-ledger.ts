@@ -2,9 +2,9 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Cluster, ClusterOptions, startCluster } from '../../../src/index.js';
-import { buildRelease } from '../project/releases.js';
-import { ledgerAt, type default as ledger } from './ledger-machine.js';
+import type { Cluster, ClusterOptions, startCluster } from '../../../src/index.ts';
+import { buildRelease } from '../project/releases.ts';
+import { ledgerAt, type default as ledger } from './ledger-machine.ts';
 
 /** `parameters`: those of `ledgerAt()`. */
 export type StartLedger = (options: ClusterOptions, parameters: string) => Promise<Cluster>;

@@ -1,7 +1,7 @@
 /** A definition with optional arguments. `?v2` in its URL gives a version that changes them. */
 import * as v from 'valibot';
 import { z } from 'zod';
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 const text = z.string().optional();
 

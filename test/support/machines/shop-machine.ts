@@ -1,5 +1,5 @@
 /** A definition whose results depend on the variable SHOP, as others depend on the time zone. */
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 export default defineStateMachine({
   name: 'shop',

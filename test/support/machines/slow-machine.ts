@@ -1,6 +1,6 @@
 /** A definition whose handlers take a given time, or block for as long as a file exists. */
 import { existsSync, writeFileSync } from 'node:fs';
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 const sleep = (ms: number): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 let lookups = 0;

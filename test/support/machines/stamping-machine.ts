@@ -1,5 +1,5 @@
 /** A definition whose command can store the node's id, without showing it in its result. */
-import { currentNodeId, defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { currentNodeId, defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 export default defineStateMachine({
   name: 'stamps',

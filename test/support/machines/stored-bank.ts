@@ -5,11 +5,11 @@
 import { deepStrictEqual, rejects } from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import type { ConnectedStateMachine } from '../../../src/index.js';
-import bank from './bank-machine.js';
-import { repositoryRoot } from '../project/repository.js';
-import type { FolderFixture } from '../../upgrade/fixture.js';
-import { everyValue } from './every-value.js';
+import type { ConnectedStateMachine } from '../../../src/index.ts';
+import bank from './bank-machine.ts';
+import { repositoryRoot } from '../project/repository.ts';
+import type { FolderFixture } from '../../upgrade/fixture.ts';
+import { everyValue } from './every-value.ts';
 
 const text = gunzipSync(readFileSync(new URL('test/definitions/format-1.json.gz', repositoryRoot))).toString();
 const fixture = JSON.parse(text) as Pick<FolderFixture, 'files'> & { keys: [key: string, base64: string][] };

@@ -3,7 +3,7 @@
  * message of its error.
  */
 import { writeFileSync } from 'node:fs';
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 const { searchParams } = new URL(import.meta.url);
 

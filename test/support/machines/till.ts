@@ -1,5 +1,5 @@
 /** Three versions of one definition: euros, then cents with a limit and a new command, then an account with a fee. */
-import { defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 export const v1 = defineStateMachine({
   name: 'till',

@@ -1,5 +1,5 @@
 /** A list whose calls can be slow, blocked or at a breakpoint on one node. */
-import { currentNodeId, defineStateMachine } from '../../../src/definitions/state-machine.js';
+import { currentNodeId, defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 export const stateMachine = new URL(import.meta.url);
 

@@ -5,9 +5,9 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { kafkaJarsFolder } from '../../../bench/kafka/jars.js';
-import { findProgram } from '../../../bench/peers/availability.js';
-import { runProgram } from './installed-package.js';
+import { kafkaJarsFolder } from '../../../bench/kafka/jars.ts';
+import { findProgram } from '../../../bench/peers/availability.ts';
+import { runProgram } from './installed-package.ts';
 
 const CACHE = dirname(kafkaJarsFolder());
 const ATTEMPT_MS = 600_000;

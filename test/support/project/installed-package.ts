@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { eventually } from '../deadline.js';
-import { repositoryRoot } from './repository.js';
-import { CERTIFICATES, makePackagesFolder, PACKAGES } from '../runner/test-process.js';
+import { eventually } from '../deadline.ts';
+import { repositoryRoot } from './repository.ts';
+import { CERTIFICATES, makePackagesFolder, PACKAGES } from '../runner/test-process.ts';
 
 export interface InstalledPackage {
   /** The folder has its own package.json and node_modules. */

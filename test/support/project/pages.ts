@@ -1,6 +1,6 @@
 /** The pages of the documentation, every Markdown file of the repository, and what tests need to read from them. */
-import { must } from '../../../src/base/errors/assert.js';
-import { listProjectFiles, readProjectFile } from './repository.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { listProjectFiles, readProjectFile } from './repository.ts';
 
 export interface Page {
   /** From the root of the repository. */

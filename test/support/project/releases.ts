@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { runProgram } from './installed-package.js';
-import { repositoryRoot } from './repository.js';
+import { runProgram } from './installed-package.ts';
+import { repositoryRoot } from './repository.ts';
 
 /** Resolves with its folder, which is removed when the process exits. */
 export async function buildRelease(commit: string): Promise<string> {

@@ -1,5 +1,5 @@
 /** Calls to the schema registry of a cluster over HTTP. */
-import type { Cluster } from '../../../src/index.js';
+import type { Cluster } from '../../../src/index.ts';
 
 type WithRegistry = Pick<Cluster, 'schemaRegistryUrl'>;
 

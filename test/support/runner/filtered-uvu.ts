@@ -4,7 +4,7 @@
  */
 import { registerHooks } from 'node:module';
 import * as uvu from 'uvu';
-import { NAME_FILTER } from './test-process.js';
+import { NAME_FILTER } from './test-process.ts';
 
 const wanted = (process.env[NAME_FILTER] ?? '').toLowerCase();
 

@@ -5,7 +5,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { NAME_FILTER } from './test-process.js';
+import { NAME_FILTER } from './test-process.ts';
 
 /** Only Linux also shows the time of the child processes that have ended, in hundredths of a second. */
 function usedCpuMs(): number {
@@ -29,7 +29,7 @@ const queue: unknown[][] = [];
 Object.assign(globalThis, { UVU_DEFER: true, UVU_QUEUE: queue });
 const { exec } = await import('uvu');
 if (process.env[NAME_FILTER] !== undefined) {
-  await import('./filtered-uvu.js');
+  await import('./filtered-uvu.ts');
   // The filter must not reach the test runners that a test starts.
   Reflect.deleteProperty(process.env, NAME_FILTER);
 }

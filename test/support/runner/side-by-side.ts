@@ -3,7 +3,7 @@
  * gets no additional job, since the jobs would only slow each other down and miss their deadlines.
  */
 import { availableParallelism, cpus } from 'node:os';
-import { within } from '../runtime/pause.js';
+import { within } from '../runtime/pause.ts';
 
 export interface Machine {
   readonly cores: number;

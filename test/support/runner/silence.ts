@@ -2,7 +2,7 @@
  * Says where a test process is when it has long printed nothing. It watches from outside, so it sees an endless loop
  * too.
  */
-import { clearTimeout, setTimeout } from '../../../src/base/time/real-time.js';
+import { clearTimeout, setTimeout } from '../../../src/base/time/real-time.ts';
 
 export interface SilenceWatch {
   readonly onOutput: (text: string) => void;

@@ -1,6 +1,6 @@
 /** The fake timers of `node:test`, as a test suite may install them for its own code. */
 import { mock } from 'node:test';
-import { withDeadline } from '../deadline.js';
+import { withDeadline } from '../deadline.ts';
 
 const DEADLINE_MS = 120_000;
 

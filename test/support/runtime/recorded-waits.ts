@@ -1,6 +1,6 @@
 /** Collects what the waits and clears of a cluster have waited for, so that a test need not judge by the clock. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import type { Cluster } from '../../../src/index.js';
+import type { Cluster } from '../../../src/index.ts';
 
 export async function recordWaits(
   cluster: Cluster,

@@ -7,10 +7,10 @@ import { delimiter, join } from 'node:path';
 import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core';
 import type { Test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../src/index.js';
-import type { ServiceOptions } from '../../../src/service/parts.js';
-import { rethrowPrintable } from '../clusters.js';
-import { withService } from './service.js';
+import type { Cluster } from '../../../src/index.ts';
+import type { ServiceOptions } from '../../../src/service/parts.ts';
+import { rethrowPrintable } from '../clusters.ts';
+import { withService } from './service.ts';
 
 /** Null if this machine has no Chromium. */
 export function findChromium(): string | null {

@@ -2,8 +2,8 @@
 import { once } from 'node:events';
 import { get as httpGet, type IncomingMessage } from 'node:http';
 import * as assert from 'uvu/assert';
-import type { Service } from '../../../src/service/service.js';
-import { withDeadline } from '../deadline.js';
+import type { Service } from '../../../src/service/service.ts';
+import { withDeadline } from '../deadline.ts';
 
 interface Described {
   id: string;

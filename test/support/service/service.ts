@@ -2,13 +2,13 @@
 import type { Agent } from 'node:http';
 import { request, type IncomingHttpHeaders, type OutgoingHttpHeaders } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { packageVersion } from '../../../src/base/versions/package-version.js';
-import { serviceLimits, type ServiceLimits } from '../../../src/service/limits.js';
-import type { ServiceOptions } from '../../../src/service/parts.js';
-import type { Servable, ServedMachine } from '../../../src/service/served.js';
-import { startService, type Service } from '../../../src/service/service.js';
-import { withDeadline } from '../deadline.js';
-import type { Cluster, ConnectedStore } from '../../../src/index.js';
+import { packageVersion } from '../../../src/base/versions/package-version.ts';
+import { serviceLimits, type ServiceLimits } from '../../../src/service/limits.ts';
+import type { ServiceOptions } from '../../../src/service/parts.ts';
+import type { Servable, ServedMachine } from '../../../src/service/served.ts';
+import { startService, type Service } from '../../../src/service/service.ts';
+import { withDeadline } from '../deadline.ts';
+import type { Cluster, ConnectedStore } from '../../../src/index.ts';
 
 export interface Answer {
   status: number;

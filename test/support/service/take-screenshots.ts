@@ -10,15 +10,15 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Kafka, logLevel, Partitioners, type Consumer } from 'kafkajs';
 import type { Browser, Page } from 'playwright-core';
-import { packageVersion } from '../../../src/base/versions/package-version.js';
-import { must } from '../../../src/base/errors/assert.js';
-import { startCluster, type Cluster, type DrillReport } from '../../../src/index.js';
-import bank from '../machines/bank-machine.js';
-import { findChromium, openBrowser, press, withPage } from './browser.js';
-import { runCommand } from '../cli/command.js';
-import { withCluster } from '../clusters.js';
-import { repositoryRoot } from '../project/repository.js';
-import { withService, type Subject } from './service.js';
+import { packageVersion } from '../../../src/base/versions/package-version.ts';
+import { must } from '../../../src/base/errors/assert.ts';
+import { startCluster, type Cluster, type DrillReport } from '../../../src/index.ts';
+import bank from '../machines/bank-machine.ts';
+import { findChromium, openBrowser, press, withPage } from './browser.ts';
+import { runCommand } from '../cli/command.ts';
+import { withCluster } from '../clusters.ts';
+import { repositoryRoot } from '../project/repository.ts';
+import { withService, type Subject } from './service.ts';
 
 const MANUAL = fileURLToPath(new URL('src/console/screenshots/', repositoryRoot));
 /** Time for the answers that a view waits for. */

@@ -3,7 +3,7 @@
  * reads from standard input, until the input ends. Each answer is one line: the result, or the code of the error.
  */
 import { createInterface } from 'node:readline';
-import { ClusterError, startCluster } from '../../../src/index.js';
+import { ClusterError, startCluster } from '../../../src/index.ts';
 
 const [dataDir = ''] = process.argv.slice(2);
 

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createInterface, type Interface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { withDeadline } from '../deadline.js';
+import { withDeadline } from '../deadline.ts';
 
 const program = fileURLToPath(new URL('container-program.js', import.meta.url));
 const asRoot = process.getuid?.() === 0;

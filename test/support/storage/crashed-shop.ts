@@ -1,6 +1,6 @@
 /** Makes a data folder whose last writes are only in the log. */
-import { withCluster } from '../clusters.js';
-import shop from '../machines/shop-machine.js';
+import { withCluster } from '../clusters.ts';
+import shop from '../machines/shop-machine.ts';
 
 export const SHOP_MODULE = new URL('../machines/shop-machine.js', import.meta.url);
 

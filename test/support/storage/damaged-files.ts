@@ -1,14 +1,14 @@
 /** Damages chosen records of a node's log, for tests of recovery. */
 import fs from 'node:fs';
-import { lastIndexOf } from '../../../src/consensus/raft/entries.js';
-import { scanLogFiles, type ScannedRecord } from '../../../src/consensus/storage/log-scan.js';
-import { must } from '../../../src/base/errors/assert.js';
-import { createNodeDisk } from '../../../src/consensus/storage/node-disk.js';
+import { lastIndexOf } from '../../../src/consensus/raft/entries.ts';
+import { scanLogFiles, type ScannedRecord } from '../../../src/consensus/storage/log-scan.ts';
+import { must } from '../../../src/base/errors/assert.ts';
+import { createNodeDisk } from '../../../src/consensus/storage/node-disk.ts';
 import {
   createSnapshotWriter,
   newestSnapshot,
   readSnapshotContent,
-} from '../../../src/consensus/storage/snapshot-files.js';
+} from '../../../src/consensus/storage/snapshot-files.ts';
 
 export function recordsOf(dataDir: string, id: number): ScannedRecord[] {
   const items = [...scanLogFiles(createNodeDisk(), `${dataDir}/node-${id}`)];

@@ -1,6 +1,6 @@
 /** Runs the shop on a folder, with frequent snapshots, and prints each acknowledged result until it is killed. */
-import { startCluster } from '../../../src/index.js';
-import shop from '../machines/shop-machine.js';
+import { startCluster } from '../../../src/index.ts';
+import shop from '../machines/shop-machine.ts';
 
 const [dataDir = ''] = process.argv.slice(2);
 const stateMachine = new URL('../machines/shop-machine.js', import.meta.url);

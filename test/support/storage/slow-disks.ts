@@ -1,7 +1,7 @@
 /** Data folders whose syncs a test can delay or fail, through a module that is preloaded in each new thread. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withDataDir } from './data-dirs.js';
+import { withDataDir } from './data-dirs.ts';
 
 /**
  * A stall waits for a child process, because ending a thread would interrupt `Atomics.wait`. The child also ends after

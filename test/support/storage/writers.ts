@@ -1,6 +1,6 @@
 /** Clients that change the leaders of a topic's partitions until they are stopped. Each has its own partition. */
-import { ClusterError, type MetadataStore, type PartitionInfo } from '../../../src/index.js';
-import { eventually } from '../deadline.js';
+import { ClusterError, type MetadataStore, type PartitionInfo } from '../../../src/index.ts';
+import { eventually } from '../deadline.ts';
 
 export interface Writers {
   /** Writes acknowledged so far. */

@@ -3,7 +3,7 @@
  * creates topics and prints the name of each acknowledged one. It continues until it is killed, or ends on request.
  * Standard output is a pipe here, and is written before the next step.
  */
-import { startCluster } from '../../../src/index.js';
+import { startCluster } from '../../../src/index.ts';
 
 const [dataDir = '', round = '', last = ''] = process.argv.slice(2);
 const CLIENTS = 16;

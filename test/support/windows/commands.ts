@@ -1,6 +1,6 @@
 /** Commands in Wine that must succeed. */
 import * as assert from 'uvu/assert';
-import { CONCLAVE, runNode, toWindowsPath, type WineOptions, type WineResult } from './wine.js';
+import { CONCLAVE, runNode, toWindowsPath, type WineOptions, type WineResult } from './wine.ts';
 
 /** Returns what the program has written to stdout. */
 export async function succeeded(running: Promise<WineResult>): Promise<string> {

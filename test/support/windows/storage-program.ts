@@ -5,10 +5,10 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import { must } from '../../../src/base/errors/assert.js';
-import { createNodeDisk } from '../../../src/consensus/storage/node-disk.js';
-import { startCluster, type Cluster } from '../../../src/index.js';
-import { eventually } from '../deadline.js';
+import { must } from '../../../src/base/errors/assert.ts';
+import { createNodeDisk } from '../../../src/consensus/storage/node-disk.ts';
+import { startCluster, type Cluster } from '../../../src/index.ts';
+import { eventually } from '../deadline.ts';
 
 const dataDir = 'my data\\a\\b';
 /** libuv's flag that shares a file with nobody. */

@@ -9,10 +9,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
-import { findProgram } from '../../../bench/peers/availability.js';
-import { download, makeOnce } from '../project/downloads.js';
-import { runProgram } from '../project/installed-package.js';
-import { repositoryRoot } from '../project/repository.js';
+import { findProgram } from '../../../bench/peers/availability.ts';
+import { download, makeOnce } from '../project/downloads.ts';
+import { runProgram } from '../project/installed-package.ts';
+import { repositoryRoot } from '../project/repository.ts';
 
 export interface WineOptions {
   /** A path of Linux. */

@@ -1,6 +1,6 @@
 /** The publisher API of Maven Central's Portal. An upload becomes public only by a second call. */
 import { setTimeout } from 'node:timers/promises';
-import { variable } from './target.js';
+import { variable } from './target.ts';
 
 const POLL_INTERVAL_MS = 2_000;
 const PATIENCE_MS = 20 * 60_000;

@@ -1,9 +1,9 @@
 /** The release on GitHub: the tag of the version, with all packages under their local names and their checksums. */
-import { digest, text, writeFolder, type Content } from '../files.js';
-import { PORTABLE } from '../list.js';
-import { runTool } from '../tools.js';
-import { sign } from './signing.js';
-import type { Target } from './target.js';
+import { digest, text, writeFolder, type Content } from '../files.ts';
+import { PORTABLE } from '../list.ts';
+import { runTool } from '../tools.ts';
+import { sign } from './signing.ts';
+import type { Target } from './target.ts';
 
 export const github: Target = {
   variables: { GH_TOKEN: 'a token of GitHub that may write to the repository, such as that of gh auth token' },

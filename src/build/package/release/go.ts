@@ -3,11 +3,11 @@
  * keep `conclave.test/conclavetest` for those who use them by `replace`. So the tag has a commit of its own, on no
  * branch, that holds only the module.
  */
-import { GO_FOLDER, goModule } from '../address.js';
-import { below, readFolder, readText, text, writeFolder, type Files } from '../files.js';
-import { readManifest } from '../manifest.js';
-import { runTool } from '../tools.js';
-import type { Release, Target } from './target.js';
+import { GO_FOLDER, goModule } from '../address.ts';
+import { below, readFolder, readText, text, writeFolder, type Files } from '../files.ts';
+import { readManifest } from '../manifest.ts';
+import { runTool } from '../tools.ts';
+import type { Release, Target } from './target.ts';
 
 const SOURCES = 'src/launchers/go';
 

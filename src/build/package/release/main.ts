@@ -5,17 +5,17 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { Address } from '../address.js';
-import { readOrExit, resolveFolder, tell } from '../command.js';
-import { readFolder, type Files } from '../files.js';
-import { readAddress, readManifest } from '../manifest.js';
-import { runTool } from '../tools.js';
-import { github } from './github.js';
-import { go } from './go.js';
-import { maven } from './maven.js';
-import { npm } from './npm.js';
-import { pypi } from './pypi.js';
-import { variable, type Release, type Target, type Upload } from './target.js';
+import type { Address } from '../address.ts';
+import { readOrExit, resolveFolder, tell } from '../command.ts';
+import { readFolder, type Files } from '../files.ts';
+import { readAddress, readManifest } from '../manifest.ts';
+import { runTool } from '../tools.ts';
+import { github } from './github.ts';
+import { go } from './go.ts';
+import { maven } from './maven.ts';
+import { npm } from './npm.ts';
+import { pypi } from './pypi.ts';
+import { variable, type Release, type Target, type Upload } from './target.ts';
 
 /** PyPI comes first, since only an upload shows whether it takes the token and the name. */
 const TARGETS: Readonly<Record<string, Target>> = { pypi, npm, go, github, maven };

@@ -1,12 +1,12 @@
 /** The release on Maven Central: one bundle, which is a zip file with the layout of a Maven repository. */
-import { mavenGroup } from '../address.js';
-import { below, digest, writeFolder, zip, type Content, type Files, type Package } from '../files.js';
-import { embeddedKafkaJar, jar, pom, type Artifact } from '../jars.js';
-import { java, PORTABLE, runtime } from '../list.js';
-import { readSettings } from '../manifest.js';
-import { isPublished, publishDeployment, stage } from './central-portal.js';
-import { sign } from './signing.js';
-import type { Target } from './target.js';
+import { mavenGroup } from '../address.ts';
+import { below, digest, writeFolder, zip, type Content, type Files, type Package } from '../files.ts';
+import { embeddedKafkaJar, jar, pom, type Artifact } from '../jars.ts';
+import { java, PORTABLE, runtime } from '../list.ts';
+import { readSettings } from '../manifest.ts';
+import { isPublished, publishDeployment, stage } from './central-portal.ts';
+import { sign } from './signing.ts';
+import type { Target } from './target.ts';
 
 function checksumsOf(files: Files): Files {
   const checksums: Record<string, Content> = {};

@@ -1,10 +1,10 @@
 /** The release on npm. The name `conclave` may belong to a stranger there, so the package has another. */
 import { join } from 'node:path';
-import { readText, text, writeFolder } from '../files.js';
-import { tarball } from '../formats.js';
-import { readManifest, readSettings } from '../manifest.js';
-import { runTool, temporaryFolder } from '../tools.js';
-import type { Target } from './target.js';
+import { readText, text, writeFolder } from '../files.ts';
+import { tarball } from '../formats.ts';
+import { readManifest, readSettings } from '../manifest.ts';
+import { runTool, temporaryFolder } from '../tools.ts';
+import type { Target } from './target.ts';
 
 interface Known {
   readonly versions: string | readonly string[];

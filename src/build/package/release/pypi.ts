@@ -1,8 +1,8 @@
 /** The release on PyPI: the portable wheel, and those that carry Node. */
-import { only, writeFolder } from '../files.js';
-import { PORTABLE } from '../list.js';
-import { runTool } from '../tools.js';
-import { variable, type Target } from './target.js';
+import { only, writeFolder } from '../files.ts';
+import { PORTABLE } from '../list.ts';
+import { runTool } from '../tools.ts';
+import { variable, type Target } from './target.ts';
 
 export const pypi: Target = {
   variables: { PYPI_TOKEN: 'an API token of PyPI' },

@@ -1,8 +1,8 @@
 /** Signs files with the OpenPGP key in GPG_PRIVATE_KEY. The user's own keyring is not touched. */
 import { join } from 'node:path';
-import { text, writeFolder, type Content, type Files } from '../files.js';
-import { runTool, temporaryFolder } from '../tools.js';
-import { variable } from './target.js';
+import { text, writeFolder, type Content, type Files } from '../files.ts';
+import { runTool, temporaryFolder } from '../tools.ts';
+import { variable } from './target.ts';
 
 /** Resolves to the files and a detached signature for each. Without a key there are no signatures. */
 export async function sign(files: Files): Promise<Files> {

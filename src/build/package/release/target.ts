@@ -1,6 +1,6 @@
 /** A place to which a release goes, and what each of them is given. */
-import type { Address } from '../address.js';
-import type { Files } from '../files.js';
+import type { Address } from '../address.ts';
+import type { Files } from '../files.ts';
 
 export interface Release {
   readonly address: Address;

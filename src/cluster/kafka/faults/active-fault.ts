@@ -1,13 +1,13 @@
 /** The host's side of one request fault: runs the test's callbacks, and remembers the first request that was hit. */
-import { endCounts, hitsOf, leftOf } from '../../../base/collections/fault-counts.js';
-import type { CaughtRequest, Disturbance, FaultNotice } from '../../../kafka/broker/faults/fault-messages.js';
-import { ClusterError } from '../../../base/errors/errors.js';
-import { Date } from '../../../base/time/real-time.js';
-import type { Wait } from '../../../consensus/client/options.js';
-import { callerDeadline, type Until } from '../../../consensus/client/waiting.js';
-import type { DisturbedRequests } from './disturbed-requests.js';
-import type { CheckedFault } from './request-faults.js';
-import { CLIENT_WAIT_TIMEOUT_MS } from '../../../base/time/default-timeouts.js';
+import { endCounts, hitsOf, leftOf } from '../../../base/collections/fault-counts.ts';
+import type { CaughtRequest, Disturbance, FaultNotice } from '../../../kafka/broker/faults/fault-messages.ts';
+import { ClusterError } from '../../../base/errors/errors.ts';
+import { Date } from '../../../base/time/real-time.ts';
+import type { Wait } from '../../../consensus/client/options.ts';
+import { callerDeadline, type Until } from '../../../consensus/client/waiting.ts';
+import type { DisturbedRequests } from './disturbed-requests.ts';
+import type { CheckedFault } from './request-faults.ts';
+import { CLIENT_WAIT_TIMEOUT_MS } from '../../../base/time/default-timeouts.ts';
 
 export class ActiveFault {
   readonly broker: number | null;

@@ -1,12 +1,12 @@
 /** Disturbs and records the requests of Kafka clients at all brokers of this process, also at those started later. */
-import { MAX_UNTAKEN_REQUESTS, type ClientRequest } from '../../../kafka/broker/faults/recorded-requests.js';
-import type { Disturbance, FaultNotice, FaultReply } from '../../../kafka/broker/faults/fault-messages.js';
-import { ClusterError } from '../../../base/errors/errors.js';
-import type { Until } from '../../../consensus/client/waiting.js';
-import { ActiveFault } from './active-fault.js';
-import type { DisturbedRequests, RequestFault, RequestRecord } from './disturbed-requests.js';
-import type { DisturbedCluster } from './empty-selections.js';
-import { readFault } from './request-faults.js';
+import { MAX_UNTAKEN_REQUESTS, type ClientRequest } from '../../../kafka/broker/faults/recorded-requests.ts';
+import type { Disturbance, FaultNotice, FaultReply } from '../../../kafka/broker/faults/fault-messages.ts';
+import { ClusterError } from '../../../base/errors/errors.ts';
+import type { Until } from '../../../consensus/client/waiting.ts';
+import { ActiveFault } from './active-fault.ts';
+import type { DisturbedRequests, RequestFault, RequestRecord } from './disturbed-requests.ts';
+import type { DisturbedCluster } from './empty-selections.ts';
+import { readFault } from './request-faults.ts';
 
 interface DisturbedBroker {
   readonly id: number;
@@ -38,7 +38,7 @@ export class ClientDisturbances {
     if (checked.broker !== null && !this.#brokers().some(({ id }) => id === checked.broker)) {
       throw new ClusterError('BrokerNotFound', `Broker ${checked.broker} does not run in this cluster. See brokerIds.`);
     }
-    (await import('./empty-selections.js')).checkSelection(checked.given, this.#brokers().length, cluster);
+    (await import('./empty-selections.ts')).checkSelection(checked.given, this.#brokers().length, cluster);
     const fault = new ActiveFault(checked, (this.#lastId += 1));
     if (ends !== this.#ends) fault.end();
     this.#faults = [...this.#faults.filter(({ isOver }) => !isOver), fault];
@@ -80,8 +80,8 @@ export class ClientDisturbances {
       },
       requests: async (api) => {
         if (api !== undefined) {
-          const { findApi } = await import('../../../kafka/broker/faults/known-faults.js');
-          (await import('./empty-selections.js')).warnUnlessOffered('requests()', findApi(api));
+          const { findApi } = await import('../../../kafka/broker/faults/known-faults.ts');
+          (await import('./empty-selections.ts')).warnUnlessOffered('requests()', findApi(api));
         }
         await Promise.all(this.#brokers().map((broker) => this.collect(broker, false)));
         const wanted = api === undefined ? own : own.filter((request) => request.api === api);

@@ -1,8 +1,8 @@
 /** The public types of `disturbRequests` and `recordRequests`. `client-disturbances.ts` implements both. */
-import type { HelperCall } from '../report/call-log.js';
-import type { CaughtRequest } from '../../../kafka/broker/faults/fault-messages.js';
-import type { ClientRequest } from '../../../kafka/broker/faults/recorded-requests.js';
-import type { Wait } from '../../../consensus/client/options.js';
+import type { HelperCall } from '../report/call-log.ts';
+import type { CaughtRequest } from '../../../kafka/broker/faults/fault-messages.ts';
+import type { ClientRequest } from '../../../kafka/broker/faults/recorded-requests.ts';
+import type { Wait } from '../../../consensus/client/options.ts';
 
 export interface RequestFault {
   /** Kafka's name, such as 'Produce' or 'OffsetCommit', or a list of them. Default: any. */

@@ -2,13 +2,13 @@
  * Refuses a request fault that can never strike, since its test would pass without the fault. A topic, group or client
  * that does not exist yet is accepted: tests usually set a fault before they start their clients.
  */
-import { TOPIC_NAME } from '../../../kafka/broker/apis/shared/topics.js';
-import { isOffered } from '../../../kafka/broker/faults/known-faults.js';
-import { releaseOf } from '../../../kafka/protocol/releases.js';
-import { invalid } from '../../../base/errors/errors.js';
-import { warn } from '../../../base/errors/warn.js';
-import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
-import type { RequestFault } from './disturbed-requests.js';
+import { TOPIC_NAME } from '../../../kafka/broker/apis/shared/topics.ts';
+import { isOffered } from '../../../kafka/broker/faults/known-faults.ts';
+import { releaseOf } from '../../../kafka/protocol/releases.ts';
+import { invalid } from '../../../base/errors/errors.ts';
+import { warn } from '../../../base/errors/warn.ts';
+import type { MetadataStore } from '../../../metadata/store/metadata-store.ts';
+import type { RequestFault } from './disturbed-requests.ts';
 
 export interface DisturbedCluster {
   readonly kafkaVersion: string | undefined;

@@ -1,10 +1,10 @@
 /** `cluster.expireTransaction()`: aborts an open transaction and fences its producer, as its timeout would. */
-import { invalid } from '../../../base/errors/errors.js';
-import { abortTransaction } from '../../../kafka/client/transactions.js';
-import type { DescribedTransaction } from '../../../metadata/transactions/queries.js';
-import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
-import { deadlineIn } from '../../../consensus/client/waiting.js';
-import { withClient, type HelperContext } from '../helpers/helper-client.js';
+import { invalid } from '../../../base/errors/errors.ts';
+import { abortTransaction } from '../../../kafka/client/transactions.ts';
+import type { DescribedTransaction } from '../../../metadata/transactions/queries.ts';
+import type { MetadataStore } from '../../../metadata/store/metadata-store.ts';
+import { deadlineIn } from '../../../consensus/client/waiting.ts';
+import { withClient, type HelperContext } from '../helpers/helper-client.ts';
 
 export async function expireTransaction(
   cluster: HelperContext,

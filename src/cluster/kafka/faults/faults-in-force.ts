@@ -1,14 +1,14 @@
 /** Lists the active faults, for the live page, the CLI and test reports. */
-import { describeCallFault } from '../../faults/call-fault-text.js';
-import type { DisturbedCalls } from '../../faults/disturbed-calls.js';
-import { faultPhrase } from '../../faults/link-fault-text.js';
-import type { Cluster } from '../../cluster.js';
-import { lastChaosOf } from '../../internals.js';
-import type { BrokerLinkHandle, BrokerLinkStatus, BrokerMetrics } from '../cluster.js';
-import type { ClusterMetrics, LinkMetrics } from '../../metrics/metrics.js';
-import type { ClusterStatus, NodeStatus } from '../../status.js';
-import type { DisturbedRequests, RequestFault } from './disturbed-requests.js';
-import type { DisturbedRegistry } from './registry-disturbances.js';
+import { describeCallFault } from '../../faults/call-fault-text.ts';
+import type { DisturbedCalls } from '../../faults/disturbed-calls.ts';
+import { faultPhrase } from '../../faults/link-fault-text.ts';
+import type { Cluster } from '../../cluster.ts';
+import { lastChaosOf } from '../../internals.ts';
+import type { BrokerLinkHandle, BrokerLinkStatus, BrokerMetrics } from '../cluster.ts';
+import type { ClusterMetrics, LinkMetrics } from '../../metrics/metrics.ts';
+import type { ClusterStatus, NodeStatus } from '../../status.ts';
+import type { DisturbedRequests, RequestFault } from './disturbed-requests.ts';
+import type { DisturbedRegistry } from './registry-disturbances.ts';
 
 export interface FaultInForce {
   /** A one-line description for display. */

@@ -1,19 +1,19 @@
 /** `cluster.evictMember()` and `cluster.rebalanceGroup()`, for groups of all types. */
 import { randomUUID } from 'node:crypto';
-import { must } from '../../../base/errors/assert.js';
-import { clientOf } from '../../../kafka/broker/apis/shared/member-ids.js';
-import { ClusterError } from '../../../base/errors/errors.js';
-import { writeSubscription } from '../../../metadata/groups/consumer-data.js';
-import type { GroupDescription } from '../../../metadata/groups/queries.js';
-import { isSettled, readersOf, subscriptionOf } from '../../../metadata/groups/readers.js';
-import { GUEST_CLIENT_ID } from '../../../metadata/groups/rebalance-causes.js';
-import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
-import type { Wait } from '../../../consensus/client/options.js';
-import { textOption } from '../../../consensus/client/start-options.js';
-import { callerDeadline, checkDeadline, type Deadline } from '../../../consensus/client/waiting.js';
-import { checkGroupId } from '../waits/group-waits.js';
-import type { HelperContext } from '../helpers/helper-client.js';
-import { CLIENT_WAIT_TIMEOUT_MS } from '../../../base/time/default-timeouts.js';
+import { must } from '../../../base/errors/assert.ts';
+import { clientOf } from '../../../kafka/broker/apis/shared/member-ids.ts';
+import { ClusterError } from '../../../base/errors/errors.ts';
+import { writeSubscription } from '../../../metadata/groups/consumer-data.ts';
+import type { GroupDescription } from '../../../metadata/groups/queries.ts';
+import { isSettled, readersOf, subscriptionOf } from '../../../metadata/groups/readers.ts';
+import { GUEST_CLIENT_ID } from '../../../metadata/groups/rebalance-causes.ts';
+import type { MetadataStore } from '../../../metadata/store/metadata-store.ts';
+import type { Wait } from '../../../consensus/client/options.ts';
+import { textOption } from '../../../consensus/client/start-options.ts';
+import { callerDeadline, checkDeadline, type Deadline } from '../../../consensus/client/waiting.ts';
+import { checkGroupId } from '../waits/group-waits.ts';
+import type { HelperContext } from '../helpers/helper-client.ts';
+import { CLIENT_WAIT_TIMEOUT_MS } from '../../../base/time/default-timeouts.ts';
 
 /** Session timeout of the temporary members, so that they expire if the process ends before they leave. */
 const GUEST_SESSION_MS = 60_000;

@@ -1,16 +1,16 @@
 /** `cluster.moveCoordinator()`: records the choice in the metadata, and waits until the running brokers know it. */
-import { isServing } from '../../../metadata/coordinator-choice.js';
-import { ClusterError, invalid } from '../../../base/errors/errors.js';
-import type { KafkaClient } from '../../../kafka/client/client.js';
+import { isServing } from '../../../metadata/coordinator-choice.ts';
+import { ClusterError, invalid } from '../../../base/errors/errors.ts';
+import type { KafkaClient } from '../../../kafka/client/client.ts';
 import {
   COORDINATOR_KINDS,
   coordinatorResource,
   type CoordinatorKind,
-} from '../../../metadata/settings/resource-settings.js';
-import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
-import { readOptions } from '../../../consensus/client/options.js';
-import { deadlineIn } from '../../../consensus/client/waiting.js';
-import { withClient, type HelperContext } from '../helpers/helper-client.js';
+} from '../../../metadata/settings/resource-settings.ts';
+import type { MetadataStore } from '../../../metadata/store/metadata-store.ts';
+import { readOptions } from '../../../consensus/client/options.ts';
+import { deadlineIn } from '../../../consensus/client/waiting.ts';
+import { withClient, type HelperContext } from '../helpers/helper-client.ts';
 
 export interface Move {
   readonly target: unknown;

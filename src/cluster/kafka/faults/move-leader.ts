@@ -1,10 +1,10 @@
 /**
  * `cluster.moveLeader()`: gives a partition to another in-sync replica, and waits until the running brokers know it.
  */
-import { ClusterError, invalid } from '../../../base/errors/errors.js';
-import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
-import type { Wait } from '../../../consensus/client/options.js';
-import type { BrokerSet } from '../hosts/broker-set.js';
+import { ClusterError, invalid } from '../../../base/errors/errors.ts';
+import type { MetadataStore } from '../../../metadata/store/metadata-store.ts';
+import type { Wait } from '../../../consensus/client/options.ts';
+import type { BrokerSet } from '../hosts/broker-set.ts';
 
 /** Null: none were started, so the registered brokers that are alive can lead. */
 type Brokers = Pick<BrokerSet, 'servingIds' | 'waitForIndex'> | null;

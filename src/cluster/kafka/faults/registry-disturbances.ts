@@ -1,16 +1,16 @@
 /** `disturbRegistry`: its types and checks, and the faults of the schema registry as the host knows them. */
-import { createCounts, endCounts, hitsOf, leftOf } from '../../../base/collections/fault-counts.js';
-import { ClusterError, invalid } from '../../../base/errors/errors.js';
-import { refuseUnknown } from '../../../base/input/known-names.js';
-import { isObject } from '../../../base/input/objects.js';
-import type { RegistryCall, RegistryDisturbance } from '../../../kafka/registry/faults.js';
-import { readFlag, type Wait } from '../../../consensus/client/options.js';
-import { integer, MAX_DELAY_MS, textOption } from '../../../consensus/client/start-options.js';
-import { callerDeadline, type Until } from '../../../consensus/client/waiting.js';
-import { CLIENT_WAIT_TIMEOUT_MS } from '../../../base/time/default-timeouts.js';
-import { Date } from '../../../base/time/real-time.js';
-import type { RequestFault } from './disturbed-requests.js';
-import { LONGEST_DELAY_MS, readCount } from './request-faults.js';
+import { createCounts, endCounts, hitsOf, leftOf } from '../../../base/collections/fault-counts.ts';
+import { ClusterError, invalid } from '../../../base/errors/errors.ts';
+import { refuseUnknown } from '../../../base/input/known-names.ts';
+import { isObject } from '../../../base/input/objects.ts';
+import type { RegistryCall, RegistryDisturbance } from '../../../kafka/registry/faults.ts';
+import { readFlag, type Wait } from '../../../consensus/client/options.ts';
+import { integer, MAX_DELAY_MS, textOption } from '../../../consensus/client/start-options.ts';
+import { callerDeadline, type Until } from '../../../consensus/client/waiting.ts';
+import { CLIENT_WAIT_TIMEOUT_MS } from '../../../base/time/default-timeouts.ts';
+import { Date } from '../../../base/time/real-time.ts';
+import type { RequestFault } from './disturbed-requests.ts';
+import { LONGEST_DELAY_MS, readCount } from './request-faults.ts';
 
 export interface RegistryFault extends Pick<RequestFault, 'delayMs' | 'disconnect' | 'count' | 'durationMs'> {
   /** Such as 'GET'. Default: any. */

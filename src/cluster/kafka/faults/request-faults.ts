@@ -1,11 +1,11 @@
 /** Checks the fault that a test passes to `disturbRequests`. */
-import { createCounts } from '../../../base/collections/fault-counts.js';
-import type { Disturbance } from '../../../kafka/broker/faults/fault-messages.js';
-import { invalid } from '../../../base/errors/errors.js';
-import { refuseUnknown } from '../../../base/input/known-names.js';
-import { readFlag } from '../../../consensus/client/options.js';
-import { integer, MAX_DELAY_MS, textOption } from '../../../consensus/client/start-options.js';
-import type { RequestFault } from './disturbed-requests.js';
+import { createCounts } from '../../../base/collections/fault-counts.ts';
+import type { Disturbance } from '../../../kafka/broker/faults/fault-messages.ts';
+import { invalid } from '../../../base/errors/errors.ts';
+import { refuseUnknown } from '../../../base/input/known-names.ts';
+import { readFlag } from '../../../consensus/client/options.ts';
+import { integer, MAX_DELAY_MS, textOption } from '../../../consensus/client/start-options.ts';
+import type { RequestFault } from './disturbed-requests.ts';
 
 export interface CheckedFault {
   /** A copy of what the caller passed. */
@@ -35,7 +35,7 @@ export async function readFault(given: unknown): Promise<CheckedFault> {
   refuseUnknown(given, FIELDS, 'fault field');
   const fault = { ...given } as RequestFault;
   checkActions(fault);
-  const { checkSelectable, findApi, findError } = await import('../../../kafka/broker/faults/known-faults.js');
+  const { checkSelectable, findApi, findError } = await import('../../../kafka/broker/faults/known-faults.ts');
   const number = (name: keyof RequestFault, least: number, most: number): number | null =>
     fault[name] === undefined ? null : integer(fault[name], name, 0, [least, most]);
   const text = (name: keyof RequestFault): string | null => textOption(fault[name], name) ?? null;

@@ -1,15 +1,15 @@
 /** `cluster.age()` and `topic.compact()`. Loaded by the first call. */
-import { agedTopics, endsToAsk } from '../../../kafka/broker/control/ageing-offsets.js';
-import { ClusterError, invalid } from '../../../base/errors/errors.js';
-import type { AgedMetadata, AgeMessages } from '../../../metadata/ages.js';
-import type { DescribedTransaction } from '../../../metadata/transactions/queries.js';
-import { isEnding } from '../../../metadata/transactions/transaction.js';
-import type { Clock } from '../../../base/time/clock.js';
-import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
-import type { Deadline } from '../../../consensus/client/waiting.js';
-import type { BrokerSet } from '../hosts/broker-set.js';
-import { effectiveSettingsOf, type TopicDefaults } from './effective-settings.js';
-import { topicNotFound } from './topic-calls.js';
+import { agedTopics, endsToAsk } from '../../../kafka/broker/control/ageing-offsets.ts';
+import { ClusterError, invalid } from '../../../base/errors/errors.ts';
+import type { AgedMetadata, AgeMessages } from '../../../metadata/ages.ts';
+import type { DescribedTransaction } from '../../../metadata/transactions/queries.ts';
+import { isEnding } from '../../../metadata/transactions/transaction.ts';
+import type { Clock } from '../../../base/time/clock.ts';
+import type { MetadataStore } from '../../../metadata/store/metadata-store.ts';
+import type { Deadline } from '../../../consensus/client/waiting.ts';
+import type { BrokerSet } from '../hosts/broker-set.ts';
+import { effectiveSettingsOf, type TopicDefaults } from './effective-settings.ts';
+import { topicNotFound } from './topic-calls.ts';
 
 export interface AgedCluster {
   readonly store: MetadataStore;

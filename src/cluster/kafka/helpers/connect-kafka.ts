@@ -1,16 +1,16 @@
 /** `connectKafka()`: the test helpers for a Kafka cluster that runs elsewhere. This file reads the options. */
 import { createSecureContext } from 'node:tls';
 import { types } from 'node:util';
-import { invalid } from '../../../base/errors/errors.js';
-import type { Credentials } from '../../../kafka/client/authentication.js';
-import type { TlsOptions } from '../../../kafka/client/connection.js';
-import { refuseUnknown } from '../../../base/input/known-names.js';
-import { readFlag, readOptions, type Wait } from '../../../consensus/client/options.js';
-import { callerDeadline } from '../../../consensus/client/waiting.js';
-import { causeOf } from '../../../base/errors/system-errors.js';
-import type { KafkaHelpers } from '../cluster.js';
-import { readRegistryUrl } from './other-registry.js';
-import { createTopic } from './topic-handle.js';
+import { invalid } from '../../../base/errors/errors.ts';
+import type { Credentials } from '../../../kafka/client/authentication.ts';
+import type { TlsOptions } from '../../../kafka/client/connection.ts';
+import { refuseUnknown } from '../../../base/input/known-names.ts';
+import { readFlag, readOptions, type Wait } from '../../../consensus/client/options.ts';
+import { callerDeadline } from '../../../consensus/client/waiting.ts';
+import { causeOf } from '../../../base/errors/system-errors.ts';
+import type { KafkaHelpers } from '../cluster.ts';
+import { readRegistryUrl } from './other-registry.ts';
+import { createTopic } from './topic-handle.ts';
 
 export interface KafkaOptions extends Wait {
   /** `host:port` of some brokers, as an array or a comma-separated string. */
@@ -66,8 +66,8 @@ export async function connectKafka(options: KafkaOptions): Promise<ConnectedKafk
   const deadline = callerDeadline(options, TIMEOUT_MS, `a response from ${servers.join(',')}`, OPTIONS);
   const timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
   const [{ connectOtherCluster: reachOtherCluster }, waits] = await Promise.all([
-    import('./other-cluster.js'),
-    import('../waits/group-waits.js'),
+    import('./other-cluster.ts'),
+    import('../waits/group-waits.ts'),
   ]);
   const cluster = await reachOtherCluster({ servers, ...security, registryUrl }, timeoutMs, deadline);
   const close = (): Promise<void> => {

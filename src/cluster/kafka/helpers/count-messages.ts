@@ -1,7 +1,7 @@
 /** `cluster.countMessages()`: asks each broker once, and never waits for a leader. */
-import { invalid } from '../../../base/errors/errors.js';
-import type { FindEnds } from '../../../metadata/store/consumer-groups.js';
-import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
+import { invalid } from '../../../base/errors/errors.ts';
+import type { FindEnds } from '../../../metadata/store/consumer-groups.ts';
+import type { MetadataStore } from '../../../metadata/store/metadata-store.ts';
 
 /** The most topics in one call, since the store limits the number of pending reads. */
 const MAX_TOPICS = 1_000;

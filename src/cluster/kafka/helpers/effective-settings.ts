@@ -1,8 +1,8 @@
 /** The settings that are in force for a topic, as the brokers apply them and as DescribeConfigs reports them. */
-import { settingsOf } from '../../../kafka/broker/apis/shared/topic-configs.js';
-import { Source } from '../../../kafka/broker/settings/effective-settings.js';
-import type { TopicConfig } from '../../../metadata/model.js';
-import { readFlag, readOptions } from '../../../consensus/client/options.js';
+import { settingsOf } from '../../../kafka/broker/apis/shared/topic-configs.ts';
+import { Source } from '../../../kafka/broker/settings/effective-settings.ts';
+import type { TopicConfig } from '../../../metadata/model.ts';
+import { readFlag, readOptions } from '../../../consensus/client/options.ts';
 
 /** What the user has set on the brokers for all topics. */
 export interface TopicDefaults {

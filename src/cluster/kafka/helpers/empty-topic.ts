@@ -1,10 +1,10 @@
 /** `topic.empty()`: deletes the messages of every partition with DeleteRecords. Loaded by the first call. */
-import { ClusterError } from '../../../base/errors/errors.js';
-import { warn } from '../../../base/errors/warn.js';
-import { emptyPartition } from '../../../kafka/client/deleting.js';
-import { findStart } from '../../../kafka/client/reading.js';
-import { withClient } from './helper-client.js';
-import { topicNotFound, type TopicCall } from './topic-calls.js';
+import { ClusterError } from '../../../base/errors/errors.ts';
+import { warn } from '../../../base/errors/warn.ts';
+import { emptyPartition } from '../../../kafka/client/deleting.ts';
+import { findStart } from '../../../kafka/client/reading.ts';
+import { withClient } from './helper-client.ts';
+import { topicNotFound, type TopicCall } from './topic-calls.ts';
 
 const PARTITIONS_AT_ONCE = 100;
 const NAMED_PARTITIONS = 10;

@@ -2,17 +2,17 @@
  * The interface that the test helpers need from a cluster, in this process or elsewhere, and a Kafka client for it that
  * respects a call's deadline.
  */
-import { ClusterError, invalid } from '../../../base/errors/errors.js';
+import { ClusterError, invalid } from '../../../base/errors/errors.ts';
 import {
   KafkaClient,
   KafkaError,
   MissingTopic,
   type TopicPartition,
   type Transport,
-} from '../../../kafka/client/client.js';
-import type { AskRegistry } from '../../../kafka/registry/codec.js';
-import { timeoutMessage, checkDeadline, endsBy, type Deadline } from '../../../consensus/client/waiting.js';
-import type { NoteCall } from '../report/call-log.js';
+} from '../../../kafka/client/client.ts';
+import type { AskRegistry } from '../../../kafka/registry/codec.ts';
+import { timeoutMessage, checkDeadline, endsBy, type Deadline } from '../../../consensus/client/waiting.ts';
+import type { NoteCall } from '../report/call-log.ts';
 
 /**
  * After a refusal for too few replicas, the next attempt may end this long after the deadline. Without its response,

@@ -1,11 +1,11 @@
 /** Selects messages by the text in them: as it is stored, or also as the console shows it. */
 import { isUtf8 } from 'node:buffer';
-import { indentJson } from '../../../base/text/indented-json.js';
-import { isBinary } from '../../../base/text/printable.js';
-import type { Selection } from '../../../kafka/client/collecting.js';
-import type { ReadMessage } from '../../../kafka/client/reading.js';
-import type { SchemaMessages } from './schema-messages.js';
-import { textOf } from './topic-messages.js';
+import { indentJson } from '../../../base/text/indented-json.ts';
+import { isBinary } from '../../../base/text/printable.ts';
+import type { Selection } from '../../../kafka/client/collecting.ts';
+import type { ReadMessage } from '../../../kafka/client/reading.ts';
+import type { SchemaMessages } from './schema-messages.ts';
+import { textOf } from './topic-messages.ts';
 
 type Field = string | Uint8Array | null;
 type Matcher = (field: Field) => boolean;

@@ -3,13 +3,13 @@
  * refused. Types are checked with `node:util`, since `instanceof` fails for objects from Jest's sandbox.
  */
 import { types } from 'node:util';
-import { ClusterError, invalid } from '../../../base/errors/errors.js';
-import { writeJson } from '../../../base/text/exact-json.js';
-import type { SentMessage } from '../../../kafka/client/sending.js';
-import { unknownName } from '../../../base/input/known-names.js';
-import { isPlainObject } from '../../../base/input/objects.js';
-import { integer } from '../../../consensus/client/start-options.js';
-import { isField, PARTITIONS, readTime, textOf, type NewMessage, type TopicMessage } from './topic-messages.js';
+import { ClusterError, invalid } from '../../../base/errors/errors.ts';
+import { writeJson } from '../../../base/text/exact-json.ts';
+import type { SentMessage } from '../../../kafka/client/sending.ts';
+import { unknownName } from '../../../base/input/known-names.ts';
+import { isPlainObject } from '../../../base/input/objects.ts';
+import { integer } from '../../../consensus/client/start-options.ts';
+import { isField, PARTITIONS, readTime, textOf, type NewMessage, type TopicMessage } from './topic-messages.ts';
 
 type Raw = Pick<TopicMessage, 'rawKey' | 'rawValue' | 'rawHeaders'>;
 

@@ -1,27 +1,27 @@
 /** Connects the test helpers to a cluster outside this process, using only the Kafka protocol. */
-import { ClusterError, invalid } from '../../../base/errors/errors.js';
-import { KafkaError, type KafkaClient } from '../../../kafka/client/client.js';
-import { ConnectionLost } from '../../../kafka/client/connection.js';
+import { ClusterError, invalid } from '../../../base/errors/errors.ts';
+import { KafkaError, type KafkaClient } from '../../../kafka/client/client.ts';
+import { ConnectionLost } from '../../../kafka/client/connection.ts';
 import {
   describeClassicGroup,
   describeConsumerGroup,
   describeShareGroup,
   describeStreamsGroup,
   readOffsets,
-} from '../../../kafka/client/group-offsets.js';
-import { Network, type NetworkOptions } from '../../../kafka/client/network.js';
-import { readStartOffsets } from '../../../kafka/client/share-groups.js';
-import { bytesToText } from '../../../metadata/groups/bytes-as-text.js';
-import { readAssignment, topicsInBytes } from '../../../metadata/groups/consumer-data.js';
-import { inputsOf } from '../../../metadata/groups/streams/model.js';
-import { partitionId } from '../../../metadata/model.js';
-import { performance } from '../../../base/time/real-time.js';
-import { endsBy, remainingMs, type Deadline } from '../../../consensus/client/waiting.js';
-import { codeOf } from '../../../base/errors/system-errors.js';
-import type { GroupFacts, PositionWatch, HelperContext } from './helper-client.js';
-import { askOtherRegistry } from './other-registry.js';
-import { asSentence } from '../../../base/text/words.js';
-import { sleep } from '../../../base/time/sleep.js';
+} from '../../../kafka/client/group-offsets.ts';
+import { Network, type NetworkOptions } from '../../../kafka/client/network.ts';
+import { readStartOffsets } from '../../../kafka/client/share-groups.ts';
+import { bytesToText } from '../../../metadata/groups/bytes-as-text.ts';
+import { readAssignment, topicsInBytes } from '../../../metadata/groups/consumer-data.ts';
+import { inputsOf } from '../../../metadata/groups/streams/model.ts';
+import { partitionId } from '../../../metadata/model.ts';
+import { performance } from '../../../base/time/real-time.ts';
+import { endsBy, remainingMs, type Deadline } from '../../../consensus/client/waiting.ts';
+import { codeOf } from '../../../base/errors/system-errors.ts';
+import type { GroupFacts, PositionWatch, HelperContext } from './helper-client.ts';
+import { askOtherRegistry } from './other-registry.ts';
+import { asSentence } from '../../../base/text/words.ts';
+import { sleep } from '../../../base/time/sleep.ts';
 
 const BETWEEN_ATTEMPTS_MS = 50;
 /** The time allowed for a consumer to look up its offsets after its assignment. No broker reports that step. */

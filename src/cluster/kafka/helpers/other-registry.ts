@@ -1,9 +1,9 @@
 /** A schema registry outside this process, as `connectKafka()` reaches it. */
-import { ClusterError, invalid } from '../../../base/errors/errors.js';
-import { fetchJson } from '../../../base/platform/http-client.js';
-import type { AskRegistry } from '../../../kafka/registry/codec.js';
-import { MAX_DELAY_MS } from '../../../consensus/client/start-options.js';
-import { remainingMs, type Deadline } from '../../../consensus/client/waiting.js';
+import { ClusterError, invalid } from '../../../base/errors/errors.ts';
+import { fetchJson } from '../../../base/platform/http-client.ts';
+import type { AskRegistry } from '../../../kafka/registry/codec.ts';
+import { MAX_DELAY_MS } from '../../../consensus/client/start-options.ts';
+import { remainingMs, type Deadline } from '../../../consensus/client/waiting.ts';
 
 export function readRegistryUrl(given: unknown): URL | null {
   if (given === undefined) return null;

@@ -1,11 +1,11 @@
 /** Connects the test helpers to the cluster in this process: without sockets, and with direct access to its brokers. */
-import { ClusterError } from '../../../base/errors/errors.js';
-import { isSettled, readersOf, subscriptionOf } from '../../../metadata/groups/readers.js';
-import type { GroupApi } from '../../../metadata/store/group-calls.js';
-import { REAL_CLOCK } from '../../../base/time/clock.js';
-import type { KafkaHost } from '../hosts/kafka-application.js';
-import type { HelperContext } from './helper-client.js';
-import { createPollDelay } from '../waits/poll-delay.js';
+import { ClusterError } from '../../../base/errors/errors.ts';
+import { isSettled, readersOf, subscriptionOf } from '../../../metadata/groups/readers.ts';
+import type { GroupApi } from '../../../metadata/store/group-calls.ts';
+import { REAL_CLOCK } from '../../../base/time/clock.ts';
+import type { KafkaHost } from '../hosts/kafka-application.ts';
+import type { HelperContext } from './helper-client.ts';
+import { createPollDelay } from '../waits/poll-delay.ts';
 
 /** `groups` is called only when needed, since a cluster with another state machine has none. */
 export function connectOwnCluster(host: KafkaHost, groups: () => GroupApi, clock = REAL_CLOCK): HelperContext {
@@ -33,7 +33,7 @@ export function connectOwnCluster(host: KafkaHost, groups: () => GroupApi, clock
     },
     readOffsets: (_, groupId) => groups().fetchOffsets(groupId),
     async watchPositions(groupId) {
-      const { createRebalancer, watchFetches } = await import('../waits/consumer-positions.js');
+      const { createRebalancer, watchFetches } = await import('../waits/consumer-positions.ts');
       const cluster = { brokers, state: host.application.isolation, groups: groups(), clock };
       const rebalance = createRebalancer(cluster.groups);
       return () => {

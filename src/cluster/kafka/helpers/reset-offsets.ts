@@ -1,17 +1,17 @@
 /** `cluster.resetOffsets()`: commits new offsets for a group without members, as `kafka-consumer-groups` does. */
-import { ClusterError, invalid } from '../../../base/errors/errors.js';
-import type { KafkaClient } from '../../../kafka/client/client.js';
-import { findOffset, READ_UNCOMMITTED } from '../../../kafka/client/reading.js';
-import { partitionId } from '../../../metadata/model.js';
-import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
-import { readFlag, readOptions } from '../../../consensus/client/options.js';
-import { integer } from '../../../consensus/client/start-options.js';
-import { callerDeadline, remainingMs } from '../../../consensus/client/waiting.js';
-import type { MovedOffset, OffsetReset } from '../cluster.js';
-import { checkGroupId, readTopics } from '../waits/group-waits.js';
-import { withClient, type HelperContext } from './helper-client.js';
-import { findOffsets } from './topic-calls.js';
-import { PARTITIONS, readTime, type PartitionOffsets } from './topic-messages.js';
+import { ClusterError, invalid } from '../../../base/errors/errors.ts';
+import type { KafkaClient } from '../../../kafka/client/client.ts';
+import { findOffset, READ_UNCOMMITTED } from '../../../kafka/client/reading.ts';
+import { partitionId } from '../../../metadata/model.ts';
+import type { MetadataStore } from '../../../metadata/store/metadata-store.ts';
+import { readFlag, readOptions } from '../../../consensus/client/options.ts';
+import { integer } from '../../../consensus/client/start-options.ts';
+import { callerDeadline, remainingMs } from '../../../consensus/client/waiting.ts';
+import type { MovedOffset, OffsetReset } from '../cluster.ts';
+import { checkGroupId, readTopics } from '../waits/group-waits.ts';
+import { withClient, type HelperContext } from './helper-client.ts';
+import { findOffsets } from './topic-calls.ts';
+import { PARTITIONS, readTime, type PartitionOffsets } from './topic-messages.ts';
 
 const TARGETS = ['to', 'time', 'shiftBy'] as const;
 const OPTIONS = [...TARGETS, 'topics', 'partition', 'validateOnly'];

@@ -2,17 +2,17 @@
  * The object with which users write and read the messages of a topic. Arguments are read before anything is awaited,
  * since the caller may change them afterwards.
  */
-import { keyText, MAX_RECORDED_KEYS } from '../../../kafka/broker/faults/recorded-keys.js';
-import type { NoteCall } from '../report/call-log.js';
-import { invalid } from '../../../base/errors/errors.js';
-import { readFlag, readOptions, type Wait } from '../../../consensus/client/options.js';
-import { integer, textOption } from '../../../consensus/client/start-options.js';
-import { callerDeadline } from '../../../consensus/client/waiting.js';
-import type { TopicHelpers, TopicHandle } from '../cluster.js';
-import type { HelperContext } from './helper-client.js';
-import { readMessages } from './new-messages.js';
-import type { RunningBrokers } from '../hosts/running-brokers.js';
-import type { PlainSending, TopicCall } from './topic-calls.js';
+import { keyText, MAX_RECORDED_KEYS } from '../../../kafka/broker/faults/recorded-keys.ts';
+import type { NoteCall } from '../report/call-log.ts';
+import { invalid } from '../../../base/errors/errors.ts';
+import { readFlag, readOptions, type Wait } from '../../../consensus/client/options.ts';
+import { integer, textOption } from '../../../consensus/client/start-options.ts';
+import { callerDeadline } from '../../../consensus/client/waiting.ts';
+import type { TopicHelpers, TopicHandle } from '../cluster.ts';
+import type { HelperContext } from './helper-client.ts';
+import { readMessages } from './new-messages.ts';
+import type { RunningBrokers } from '../hosts/running-brokers.ts';
+import type { PlainSending, TopicCall } from './topic-calls.ts';
 import {
   describeFilters,
   filtersOf,
@@ -24,8 +24,8 @@ import {
   type PageOptions,
   type SendOptions,
   type TopicMessage,
-} from './topic-messages.js';
-import { plantings } from '../report/call-log.js';
+} from './topic-messages.ts';
+import { plantings } from '../report/call-log.ts';
 
 const SENDING: readonly (keyof SendOptions)[] = [
   'partitioner',
@@ -50,7 +50,7 @@ export function createTopic(cluster: HelperContext, name: string, more: readonly
       const callOptions = call(options, `topic "${name}" to acknowledge the write`, SENDING);
       const sending = readSending(messages, options);
       if (sending.messages.length === 0) return [];
-      const writing = import('./topic-calls.js').then(({ send }) => send(callOptions, sending));
+      const writing = import('./topic-calls.ts').then(({ send }) => send(callOptions, sending));
       const isPlanted = plantings.has(messages as object);
       return noteOf(cluster)({ name: isPlanted ? 'plant' : 'send', subject: name }, writing, (places) => ({
         count: places.length,
@@ -65,7 +65,7 @@ export function createTopic(cluster: HelperContext, name: string, more: readonly
     },
     async offsets(options) {
       const callOptions = call(options, `the offsets of topic "${name}"`);
-      return (await (await import('./topic-calls.js')).offsets(callOptions)).partitions;
+      return (await (await import('./topic-calls.ts')).offsets(callOptions)).partitions;
     },
   };
 }
@@ -85,7 +85,7 @@ async function readPage<Value>(
   const what = `${wanted} topic "${topic}"${describeFilters(selection, form.contains)}`;
   const deadline = callerDeadline(options, cluster.timeoutMs, what, names);
   const reading = { ...form, selection: { ...selection, looksAhead: isPaged } };
-  const page = import('./topic-calls.js').then(
+  const page = import('./topic-calls.ts').then(
     ({ read }) => read({ cluster, topic, deadline }, reading) as Promise<MessagePage<Value>>,
   );
   const bounds = (['limit', 'last', 'cursor'] as const).filter((name) => selection[name] !== null);
@@ -111,7 +111,7 @@ export function withTrace(
     async describeOffsets(options) {
       const partial = readFlag(readOptions(options, ['partial']), 'partial');
       const deadline = callerDeadline(options, cluster.timeoutMs, `the offsets of topic "${topic.name}"`, ['partial']);
-      return (await import('./topic-calls.js')).offsets({ cluster, topic: topic.name, deadline }, partial);
+      return (await import('./topic-calls.ts')).offsets({ cluster, topic: topic.name, deadline }, partial);
     },
     async trace(message, options) {
       const deadline = callerDeadline(
@@ -121,7 +121,7 @@ export function withTrace(
         SENDING,
       );
       const sending = readSending([message], options);
-      return (await import('./topic-calls.js')).trace({ cluster, topic: topic.name, deadline }, sending, brokers);
+      return (await import('./topic-calls.ts')).trace({ cluster, topic: topic.name, deadline }, sending, brokers);
     },
     async empty(options) {
       const names = ['partition', 'before'];
@@ -132,7 +132,7 @@ export function withTrace(
       );
       if (before !== undefined && partition === undefined)
         throw invalid('The before option requires the partition option.');
-      return (await import('./empty-topic.js')).emptyTopic({ cluster, topic: topic.name, deadline }, partition, before);
+      return (await import('./empty-topic.ts')).emptyTopic({ cluster, topic: topic.name, deadline }, partition, before);
     },
   };
 }

@@ -1,16 +1,16 @@
 /** Messages as users write and read them, and the options that select some of a topic. */
 import { isUtf8 } from 'node:buffer';
 import { types } from 'node:util';
-import type { CopiedMessage } from '../../../kafka/broker/control/copy-records.js';
-import { invalid } from '../../../base/errors/errors.js';
-import { parseJson } from '../../../base/text/exact-json.js';
-import { printableJson } from '../../../base/text/printable.js';
-import type { Cursor, Selection } from '../../../kafka/client/collecting.js';
-import type { ReadMessage } from '../../../kafka/client/reading.js';
-import { isTopicId } from '../../../metadata/topic-id.js';
-import type { UsedSchema } from '../../../kafka/registry/codec.js';
-import { readFlag, readOptions, type Wait } from '../../../consensus/client/options.js';
-import { integer } from '../../../consensus/client/start-options.js';
+import type { CopiedMessage } from '../../../kafka/broker/control/copy-records.ts';
+import { invalid } from '../../../base/errors/errors.ts';
+import { parseJson } from '../../../base/text/exact-json.ts';
+import { printableJson } from '../../../base/text/printable.ts';
+import type { Cursor, Selection } from '../../../kafka/client/collecting.ts';
+import type { ReadMessage } from '../../../kafka/client/reading.ts';
+import { isTopicId } from '../../../metadata/topic-id.ts';
+import type { UsedSchema } from '../../../kafka/registry/codec.ts';
+import { readFlag, readOptions, type Wait } from '../../../consensus/client/options.ts';
+import { integer } from '../../../consensus/client/start-options.ts';
 
 export interface NewMessage<Key = string | Uint8Array> {
   /** Messages with the same key go to the same partition, as with Kafka's producers. */

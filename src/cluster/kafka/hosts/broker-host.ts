@@ -3,25 +3,25 @@
  * thread, and its links to the other brokers and the schema registry.
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import { must } from '../../../base/errors/assert.js';
-import type { ReservedPorts } from '../../../base/platform/reserved-ports.js';
-import { addressText, advertisedText, type BrokerListener } from '../../../kafka/broker/endpoints.js';
-import type { ClearedOffsets } from '../../../kafka/broker/shortcuts/cleared-offsets.js';
-import type { BrokerQueries, Listener } from '../../../kafka/broker/control/host-messages.js';
-import { wipeLogs } from '../../../kafka/broker/log/checkpoints.js';
-import type { ClientRequest } from '../../../kafka/broker/faults/recorded-requests.js';
-import type { Disturbance } from '../../../kafka/broker/faults/fault-messages.js';
-import { MAX_DELAY_MS } from '../../../consensus/client/start-options.js';
-import { ClusterError } from '../../../base/errors/errors.js';
-import type { BrokerInfo } from '../../../metadata/model.js';
-import { createSharedDisk } from '../../../consensus/storage/shared-disk.js';
-import type { BrokerLinkFaults } from './broker-links.js';
-import type { BrokerMetrics } from '../cluster.js';
-import { inFolderThread, valueOf } from '../../hosts/folder-work.js';
-import type { NodeHost } from '../../hosts/node-host.js';
-import { createRemote, type Remote } from '../../../runtime/remote.js';
-import { askIfServing, RESPONSE_TIMEOUT_MS } from './broker-calls.js';
-import { BrokerIncarnation, type IncarnationOptions } from './broker-incarnation.js';
+import { must } from '../../../base/errors/assert.ts';
+import type { ReservedPorts } from '../../../base/platform/reserved-ports.ts';
+import { addressText, advertisedText, type BrokerListener } from '../../../kafka/broker/endpoints.ts';
+import type { ClearedOffsets } from '../../../kafka/broker/shortcuts/cleared-offsets.ts';
+import type { BrokerQueries, Listener } from '../../../kafka/broker/control/host-messages.ts';
+import { wipeLogs } from '../../../kafka/broker/log/checkpoints.ts';
+import type { ClientRequest } from '../../../kafka/broker/faults/recorded-requests.ts';
+import type { Disturbance } from '../../../kafka/broker/faults/fault-messages.ts';
+import { MAX_DELAY_MS } from '../../../consensus/client/start-options.ts';
+import { ClusterError } from '../../../base/errors/errors.ts';
+import type { BrokerInfo } from '../../../metadata/model.ts';
+import { createSharedDisk } from '../../../consensus/storage/shared-disk.ts';
+import type { BrokerLinkFaults } from './broker-links.ts';
+import type { BrokerMetrics } from '../cluster.ts';
+import { inFolderThread, valueOf } from '../../hosts/folder-work.ts';
+import type { NodeHost } from '../../hosts/node-host.ts';
+import { createRemote, type Remote } from '../../../runtime/remote.ts';
+import { askIfServing, RESPONSE_TIMEOUT_MS } from './broker-calls.ts';
+import { BrokerIncarnation, type IncarnationOptions } from './broker-incarnation.ts';
 
 export interface BrokerHostOptions extends IncarnationOptions {
   /** The brokers to which a new incarnation must be connected. */

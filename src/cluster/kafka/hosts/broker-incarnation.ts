@@ -4,23 +4,23 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
-import type { Endpoint } from '../../../kafka/broker/endpoints.js';
-import type { BrokerConfig, BrokerControl, BrokerNotice } from '../../../kafka/broker/control/host-messages.js';
-import type { FaultReply } from '../../../kafka/broker/faults/fault-messages.js';
-import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
-import { MAX_DELAY_MS } from '../../../consensus/client/start-options.js';
-import { retryAfterStall } from '../../../consensus/client/waiting.js';
-import { ClusterError } from '../../../base/errors/errors.js';
-import { causeOf } from '../../../base/errors/system-errors.js';
-import { NO_RESOURCES, type BrokerInfo } from '../../../metadata/model.js';
-import type { Actor, ActorSystem } from '../../../runtime/actor-system.js';
-import { endError } from '../../../runtime/end-error.js';
-import type { ActorEnd } from '../../../runtime/task.js';
-import type { ClientDisturbances } from '../faults/client-disturbances.js';
-import type { BrokerMetrics } from '../cluster.js';
-import type { NodeHost } from '../../hosts/node-host.js';
-import { randomUuid } from '../../../base/random/random-uuid.js';
-import type { KafkaActors } from './kafka-actors.js';
+import type { Endpoint } from '../../../kafka/broker/endpoints.ts';
+import type { BrokerConfig, BrokerControl, BrokerNotice } from '../../../kafka/broker/control/host-messages.ts';
+import type { FaultReply } from '../../../kafka/broker/faults/fault-messages.ts';
+import type { MetadataStore } from '../../../metadata/store/metadata-store.ts';
+import { MAX_DELAY_MS } from '../../../consensus/client/start-options.ts';
+import { retryAfterStall } from '../../../consensus/client/waiting.ts';
+import { ClusterError } from '../../../base/errors/errors.ts';
+import { causeOf } from '../../../base/errors/system-errors.ts';
+import { NO_RESOURCES, type BrokerInfo } from '../../../metadata/model.ts';
+import type { Actor, ActorSystem } from '../../../runtime/actor-system.ts';
+import { endError } from '../../../runtime/end-error.ts';
+import type { ActorEnd } from '../../../runtime/task.ts';
+import type { ClientDisturbances } from '../faults/client-disturbances.ts';
+import type { BrokerMetrics } from '../cluster.ts';
+import type { NodeHost } from '../../hosts/node-host.ts';
+import { randomUuid } from '../../../base/random/random-uuid.ts';
+import type { KafkaActors } from './kafka-actors.ts';
 
 /** The timeout of the host's Kafka requests. It is longer than any of them waits at a broker. */
 const EXCHANGE_TIMEOUT_MS = 35_000;

@@ -1,8 +1,8 @@
 /** The links between the brokers in this process, and the faults set on each. Faults survive a broker restart. */
-import { invalid } from '../../../base/errors/errors.js';
-import { refuseUnknown } from '../../../base/input/known-names.js';
-import { integer } from '../../../consensus/client/start-options.js';
-import type { BrokerLinkHandle } from '../cluster.js';
+import { invalid } from '../../../base/errors/errors.ts';
+import { refuseUnknown } from '../../../base/input/known-names.ts';
+import { integer } from '../../../consensus/client/start-options.ts';
+import type { BrokerLinkHandle } from '../cluster.ts';
 
 export interface BrokerLinkFaults {
   readonly isCut: boolean;

@@ -1,13 +1,13 @@
 /** The host's copy of what each broker knows about its clients, for the time when the broker is paused or has ended. */
-import { setNewest } from '../../../base/collections/recent-map.js';
+import { setNewest } from '../../../base/collections/recent-map.ts';
 import {
   keyOfClient,
   MAX_LEFT_CLIENTS,
   mergeClient,
   type ClientError,
   type ClientInfo,
-} from '../../../kafka/broker/clients/client-info.js';
-import type { RecordNotice } from '../../../kafka/broker/clients/client-notices.js';
+} from '../../../kafka/broker/clients/client-info.ts';
+import type { RecordNotice } from '../../../kafka/broker/clients/client-notices.ts';
 
 interface Copy {
   /** By connection. */

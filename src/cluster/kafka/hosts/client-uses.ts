@@ -3,9 +3,9 @@
  * The Kafka protocol has no client identity, and many clients share a default id. So each use belongs to a connection,
  * and ends when the client closes it.
  */
-import type { Disconnection, UseKind, UseNotice } from '../../../kafka/broker/clients/client-notices.js';
-import type { Activity, Membership } from '../../../kafka/broker/clients/activity.js';
-import { setNewest } from '../../../base/collections/recent-map.js';
+import type { Disconnection, UseKind, UseNotice } from '../../../kafka/broker/clients/client-notices.ts';
+import type { Activity, Membership } from '../../../kafka/broker/clients/activity.ts';
+import { setNewest } from '../../../base/collections/recent-map.ts';
 
 export type Uses = Readonly<Record<UseKind, Set<string>>>;
 

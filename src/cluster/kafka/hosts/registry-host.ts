@@ -1,24 +1,24 @@
 /** The schema registry as the host sees it: a thread, if one was asked for, with its own port to each broker. */
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
-import type { ReservedPorts } from '../../../base/platform/reserved-ports.js';
-import { addressText, cannotListen } from '../../../kafka/broker/endpoints.js';
-import { ClusterError, invalid } from '../../../base/errors/errors.js';
-import type { PartitionInfo } from '../../../metadata/model.js';
-import type { RegistryFinding } from '../../../kafka/registry/call.js';
-import type { AskRegistry } from '../../../kafka/registry/codec.js';
-import type { LoadObserver } from '../../../kafka/registry/files/folder.js';
-import type { RegistryConfig, RegistryNotice, SendToRegistry } from '../../../kafka/registry/host-messages.js';
-import type { Change } from '../../../kafka/registry/records.js';
-import type { Actor, ActorSystem } from '../../../runtime/actor-system.js';
-import { endError } from '../../../runtime/end-error.js';
-import { MAX_DELAY_MS } from '../../../consensus/client/start-options.js';
-import { retryAfterStall, type Until } from '../../../consensus/client/waiting.js';
-import type { DisturbedRegistry, RegistryDisturbances, RegistryFault } from '../faults/registry-disturbances.js';
-import { isLoopback } from '../options/listener-options.js';
-import type { ResolvedKafkaOptions } from '../options/kafka-options.js';
-import type { SchemaRegistryOptions } from '../options/registry-options.js';
-import { asSentence } from '../../../base/text/words.js';
-import type { KafkaActors } from './kafka-actors.js';
+import type { ReservedPorts } from '../../../base/platform/reserved-ports.ts';
+import { addressText, cannotListen } from '../../../kafka/broker/endpoints.ts';
+import { ClusterError, invalid } from '../../../base/errors/errors.ts';
+import type { PartitionInfo } from '../../../metadata/model.ts';
+import type { RegistryFinding } from '../../../kafka/registry/call.ts';
+import type { AskRegistry } from '../../../kafka/registry/codec.ts';
+import type { LoadObserver } from '../../../kafka/registry/files/folder.ts';
+import type { RegistryConfig, RegistryNotice, SendToRegistry } from '../../../kafka/registry/host-messages.ts';
+import type { Change } from '../../../kafka/registry/records.ts';
+import type { Actor, ActorSystem } from '../../../runtime/actor-system.ts';
+import { endError } from '../../../runtime/end-error.ts';
+import { MAX_DELAY_MS } from '../../../consensus/client/start-options.ts';
+import { retryAfterStall, type Until } from '../../../consensus/client/waiting.ts';
+import type { DisturbedRegistry, RegistryDisturbances, RegistryFault } from '../faults/registry-disturbances.ts';
+import { isLoopback } from '../options/listener-options.ts';
+import type { ResolvedKafkaOptions } from '../options/kafka-options.ts';
+import type { SchemaRegistryOptions } from '../options/registry-options.ts';
+import { asSentence } from '../../../base/text/words.ts';
+import type { KafkaActors } from './kafka-actors.ts';
 
 /** The timeout for opening the registry, which allows for the election of a leader for its topic. */
 const OPEN_TIMEOUT_MS = 30_000;
@@ -129,7 +129,7 @@ export class RegistryHost {
 
   /** No wait gives a leader to a partition whose in-sync replicas have all lost their logs. */
   async #refuseLostTopic(): Promise<void> {
-    const { SCHEMAS_TOPIC } = await import('../../../kafka/registry/records.js');
+    const { SCHEMAS_TOPIC } = await import('../../../kafka/registry/records.ts');
     const partition = await this.#brokers.getPartition(SCHEMAS_TOPIC, 0).catch(() => undefined);
     if (partition === undefined || partition.isr.length > 0) return;
     throw invalid(
@@ -170,7 +170,7 @@ export class RegistryHost {
 
   async disturb(fault: RegistryFault, until: Until): Promise<DisturbedRegistry> {
     const actor = this.#running();
-    const { RegistryDisturbances } = await import('../faults/registry-disturbances.js');
+    const { RegistryDisturbances } = await import('../faults/registry-disturbances.ts');
     const faults = (this.#faults ??= new RegistryDisturbances());
     const begun = faults.begin(fault, until);
     await actor.disturb(faults.inForce);
@@ -225,7 +225,7 @@ export class RegistryHost {
 
   /** The topics that the registry owns. Empty if there is no registry. */
   async topics(): Promise<string[]> {
-    return this.#address === null ? [] : [(await import('../../../kafka/registry/records.js')).SCHEMAS_TOPIC];
+    return this.#address === null ? [] : [(await import('../../../kafka/registry/records.ts')).SCHEMAS_TOPIC];
   }
 
   /** The records that would recreate the registry's current subjects and settings. */
@@ -260,7 +260,7 @@ async function load(
   folder: string,
   observer: LoadObserver,
 ): Promise<Change[]> {
-  const { loadFolder } = await import('../../../kafka/registry/files/folder.js');
+  const { loadFolder } = await import('../../../kafka/registry/files/folder.ts');
   const versions = await loadFolder(folder, actor.send, observer);
   const keys = new Set(versions.map(({ subject, version }) => `${version} ${subject}`));
   const all = await actor.describe();

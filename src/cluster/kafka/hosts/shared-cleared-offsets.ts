@@ -1,7 +1,7 @@
 /** The offsets of the last clear. Every broker has a copy, and one that starts again gets it from here. */
-import { NOTHING_CLEARED, type ClearedOffsets } from '../../../kafka/broker/shortcuts/cleared-offsets.js';
-import { ClusterError } from '../../../base/errors/errors.js';
-import type { BrokerHost } from './broker-host.js';
+import { NOTHING_CLEARED, type ClearedOffsets } from '../../../kafka/broker/shortcuts/cleared-offsets.ts';
+import { ClusterError } from '../../../base/errors/errors.ts';
+import type { BrokerHost } from './broker-host.ts';
 
 type Holder = Pick<BrokerHost, 'id' | 'queries' | 'shareCleared'>;
 

@@ -1,10 +1,10 @@
 /** Stores the static broker settings on which the metadata depends, replacing those of the previous start. */
-import type { ResourceSettings } from '../../../metadata/model.js';
-import { STATIC_SETTINGS } from '../../../metadata/settings/resource-settings.js';
-import { createHostStore } from '../../../metadata/store/routed-store.js';
-import { MAX_DELAY_MS } from '../../../consensus/client/start-options.js';
-import type { MetadataRouter } from '../../../metadata/store/metadata-router.js';
-import type { ResolvedKafkaOptions } from '../options/kafka-options.js';
+import type { ResourceSettings } from '../../../metadata/model.ts';
+import { STATIC_SETTINGS } from '../../../metadata/settings/resource-settings.ts';
+import { createHostStore } from '../../../metadata/store/routed-store.ts';
+import { MAX_DELAY_MS } from '../../../consensus/client/start-options.ts';
+import type { MetadataRouter } from '../../../metadata/store/metadata-router.ts';
+import type { ResolvedKafkaOptions } from '../options/kafka-options.ts';
 
 /** No timeout, since the cluster's start has its own deadline. */
 const WAIT = { timeoutMs: MAX_DELAY_MS };

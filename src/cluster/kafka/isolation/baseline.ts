@@ -1,12 +1,12 @@
 /** `cluster.setBaseline()`: takes the state to which resets return, and hides it behind an opaque value. */
-import { invalid } from '../../../base/errors/errors.js';
-import type { MetadataBaseline } from '../../../metadata/baseline.js';
-import { clientLimits } from '../../../consensus/client/limits.js';
-import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
-import { retryAfterStall } from '../../../consensus/client/waiting.js';
-import type { Baseline } from '../cluster.js';
-import type { BaselineContent } from './isolation-state.js';
-import type { KafkaHost } from '../hosts/kafka-application.js';
+import { invalid } from '../../../base/errors/errors.ts';
+import type { MetadataBaseline } from '../../../metadata/baseline.ts';
+import { clientLimits } from '../../../consensus/client/limits.ts';
+import type { MetadataStore } from '../../../metadata/store/metadata-store.ts';
+import { retryAfterStall } from '../../../consensus/client/waiting.ts';
+import type { Baseline } from '../cluster.ts';
+import type { BaselineContent } from './isolation-state.ts';
+import type { KafkaHost } from '../hosts/kafka-application.ts';
 
 /** The size limit of a baseline, which leaves room in the operation for the list of brokers. */
 const MAX_BYTES = clientLimits.maxOperationBytes - 8 * 1024;

@@ -1,16 +1,16 @@
 /**
  * The last step of a clear: deletes the messages, moves the groups to the end offsets, and records the resulting state.
  */
-import type { LogRange } from '../../../kafka/broker/control/broker-snapshot.js';
-import type { PartitionKey } from '../../../kafka/broker/log/partition-state.js';
-import { partitionId } from '../../../metadata/model.js';
-import type { AdvanceOffsets } from '../../../metadata/operations.js';
-import { isOpen } from '../waits/idle.js';
-import type { KnownGroup, KnownMetadata, KnownPartition } from '../waits/known-metadata.js';
-import { isClearable, repeatUntil, type ClusterSnapshot } from '../waits/cluster-snapshot.js';
-import { findUncommitted } from '../waits/uncommitted.js';
-import { inParts, late, type Clearing } from './clearing.js';
-import type { Restored } from './clear-metadata.js';
+import type { LogRange } from '../../../kafka/broker/control/broker-snapshot.ts';
+import type { PartitionKey } from '../../../kafka/broker/log/partition-state.ts';
+import { partitionId } from '../../../metadata/model.ts';
+import type { AdvanceOffsets } from '../../../metadata/operations.ts';
+import { isOpen } from '../waits/idle.ts';
+import type { KnownGroup, KnownMetadata, KnownPartition } from '../waits/known-metadata.ts';
+import { isClearable, repeatUntil, type ClusterSnapshot } from '../waits/cluster-snapshot.ts';
+import { findUncommitted } from '../waits/uncommitted.ts';
+import { inParts, late, type Clearing } from './clearing.ts';
+import type { Restored } from './clear-metadata.ts';
 
 /** The end offsets of the partitions that a clear empties. Partitions that end at 0 are left out. */
 type Ends = ReadonlyMap<PartitionKey, number>;

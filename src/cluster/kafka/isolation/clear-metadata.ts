@@ -3,17 +3,17 @@
  * unchanged.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { MetadataBaseline } from '../../../metadata/baseline.js';
-import type { GroupDescription } from '../../../metadata/groups/queries.js';
-import type { ClearMetadata } from '../../../metadata/operations.js';
-import { topicIdOf } from '../../../metadata/topic-id.js';
-import type { ClientUses } from '../hosts/client-uses.js';
-import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
-import { isClearable, type ClusterSnapshot } from '../waits/cluster-snapshot.js';
-import { topicsOf } from '../waits/readers.js';
-import { isAllTouched, isAsLeft, isTouched, type Clearing } from './clearing.js';
-import { createMemberSweep } from './vanished-members.js';
-import type { LastClear } from './isolation-state.js';
+import type { MetadataBaseline } from '../../../metadata/baseline.ts';
+import type { GroupDescription } from '../../../metadata/groups/queries.ts';
+import type { ClearMetadata } from '../../../metadata/operations.ts';
+import { topicIdOf } from '../../../metadata/topic-id.ts';
+import type { ClientUses } from '../hosts/client-uses.ts';
+import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.ts';
+import { isClearable, type ClusterSnapshot } from '../waits/cluster-snapshot.ts';
+import { topicsOf } from '../waits/readers.ts';
+import { isAllTouched, isAsLeft, isTouched, type Clearing } from './clearing.ts';
+import { createMemberSweep } from './vanished-members.ts';
+import type { LastClear } from './isolation-state.ts';
 
 const STREAMS_TOPIC = /-(changelog|repartition)$/;
 

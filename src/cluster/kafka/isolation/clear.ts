@@ -1,21 +1,21 @@
 /** `cluster.clear()`: empties the cluster around the clients that are connected. Loaded by the first call. */
-import type { GroupDescription } from '../../../metadata/groups/queries.js';
-import { remainingMs, type Deadline } from '../../../consensus/client/waiting.js';
-import { warnOfUnmatchedGroups } from '../waits/committed.js';
-import { warnOfDepartedGroups } from '../waits/departed-groups.js';
-import { findBusyAt, isOpen } from '../waits/idle.js';
-import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
-import { getConsumers, repeatUntil, watch } from '../waits/cluster-snapshot.js';
-import { topicsOf } from '../waits/readers.js';
-import { findStrayGroups } from '../waits/unread.js';
-import { deleteMessages } from './clear-messages.js';
-import { clearMetadata } from './clear-metadata.js';
-import { inParts, isAsLeft, isTouched, late, shapeOf, within, type Clearing, type ClearRequest } from './clearing.js';
-import { planPlacement } from './placement.js';
-import { findCutOffGroups, findReadingGroups, waitForRejoin } from './rejoin.js';
-import { createMemberSweep } from './vanished-members.js';
-import { printableJson } from '../../../base/text/printable.js';
-import { ABSENCE_MS, REJOIN_MS, SILENCE_MS } from '../../../kafka/broker/wait-durations.js';
+import type { GroupDescription } from '../../../metadata/groups/queries.ts';
+import { remainingMs, type Deadline } from '../../../consensus/client/waiting.ts';
+import { warnOfUnmatchedGroups } from '../waits/committed.ts';
+import { warnOfDepartedGroups } from '../waits/departed-groups.ts';
+import { findBusyAt, isOpen } from '../waits/idle.ts';
+import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.ts';
+import { getConsumers, repeatUntil, watch } from '../waits/cluster-snapshot.ts';
+import { topicsOf } from '../waits/readers.ts';
+import { findStrayGroups } from '../waits/unread.ts';
+import { deleteMessages } from './clear-messages.ts';
+import { clearMetadata } from './clear-metadata.ts';
+import { inParts, isAsLeft, isTouched, late, shapeOf, within, type Clearing, type ClearRequest } from './clearing.ts';
+import { planPlacement } from './placement.ts';
+import { findCutOffGroups, findReadingGroups, waitForRejoin } from './rejoin.ts';
+import { createMemberSweep } from './vanished-members.ts';
+import { printableJson } from '../../../base/text/printable.ts';
+import { ABSENCE_MS, REJOIN_MS, SILENCE_MS } from '../../../kafka/broker/wait-durations.ts';
 
 /**
  * The nodes must be running. Every step can be repeated, and the steps share one cluster snapshot until one of them

@@ -1,12 +1,12 @@
 /** The context that the steps of one clear share. */
-import { ClusterError } from '../../../base/errors/errors.js';
-import type { TopicInfo } from '../../../metadata/model.js';
-import { topicIdOf } from '../../../metadata/topic-id.js';
-import { timeoutMessage, deadlineIn, remainingMs, type Deadline } from '../../../consensus/client/waiting.js';
-import type { RegistryHost } from '../hosts/registry-host.js';
-import type { ClusterParts, WatchedCluster } from '../waits/cluster-snapshot.js';
-import type { BaselineContent } from './isolation-state.js';
-import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.js';
+import { ClusterError } from '../../../base/errors/errors.ts';
+import type { TopicInfo } from '../../../metadata/model.ts';
+import { topicIdOf } from '../../../metadata/topic-id.ts';
+import { timeoutMessage, deadlineIn, remainingMs, type Deadline } from '../../../consensus/client/waiting.ts';
+import type { RegistryHost } from '../hosts/registry-host.ts';
+import type { ClusterParts, WatchedCluster } from '../waits/cluster-snapshot.ts';
+import type { BaselineContent } from './isolation-state.ts';
+import type { KnownMetadata, KnownTopic } from '../waits/known-metadata.ts';
 
 /** The partitions in one operation. This many fit even with the longest names. */
 const PARTITIONS_PER_OPERATION = 2_000;

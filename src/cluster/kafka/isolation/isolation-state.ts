@@ -1,12 +1,12 @@
 /** What the clears and waits of one cluster remember from call to call. */
-import type { Change } from '../../../kafka/registry/records.js';
-import type { MetadataBaseline } from '../../../metadata/baseline.js';
-import type { Baseline } from '../cluster.js';
-import type { ChangedSince } from '../../../metadata/queries/changed-since.js';
-import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
-import type { ClientUses } from '../hosts/client-uses.js';
-import { CommitModes } from '../waits/commit-modes.js';
-import { applyChanges, NOTHING_KNOWN, type KnownMetadata } from '../waits/known-metadata.js';
+import type { Change } from '../../../kafka/registry/records.ts';
+import type { MetadataBaseline } from '../../../metadata/baseline.ts';
+import type { Baseline } from '../cluster.ts';
+import type { ChangedSince } from '../../../metadata/queries/changed-since.ts';
+import type { MetadataStore } from '../../../metadata/store/metadata-store.ts';
+import type { ClientUses } from '../hosts/client-uses.ts';
+import { CommitModes } from '../waits/commit-modes.ts';
+import { applyChanges, NOTHING_KNOWN, type KnownMetadata } from '../waits/known-metadata.ts';
 
 /** The state that one clear leaves for the next test and the next clear. */
 export interface LastClear {

@@ -1,9 +1,9 @@
 /**
  * Plans the steps that return partitions to the baseline's replicas, all in sync, and to their preferred leaders. Pure.
  */
-import type { NamedPartition } from '../../../kafka/broker/log/partition-state.js';
-import type { MetadataBaseline } from '../../../metadata/baseline.js';
-import type { PartitionInfo } from '../../../metadata/model.js';
+import type { NamedPartition } from '../../../kafka/broker/log/partition-state.ts';
+import type { MetadataBaseline } from '../../../metadata/baseline.ts';
+import type { PartitionInfo } from '../../../metadata/model.ts';
 
 export interface PlacementPlan {
   readonly leaderless: NamedPartition[];

@@ -2,17 +2,17 @@
  * The option `rejoinTimeoutMs` of `cluster.reset()`: waits for the consumers that were reading. Loaded by the first
  * call.
  */
-import { clientOf } from '../../../kafka/broker/apis/shared/member-ids.js';
-import type { GroupDescription } from '../../../metadata/groups/queries.js';
-import { readersOf, subscriptionOf } from '../../../metadata/groups/readers.js';
-import { partitionId } from '../../../metadata/model.js';
-import { deadlineIn, type Deadline } from '../../../consensus/client/waiting.js';
-import { fits } from '../../../base/text/wildcards.js';
-import { watchFetches } from '../waits/consumer-positions.js';
-import type { Consumers } from '../waits/consumers.js';
-import { getConsumers, repeatUntil, watch, type ClusterParts, type WatchedCluster } from '../waits/cluster-snapshot.js';
-import { createMemberSweep } from './vanished-members.js';
-import { ABSENCE_MS, LOOKUP_TIMEOUT_MS, POLLED_MS } from '../../../kafka/broker/wait-durations.js';
+import { clientOf } from '../../../kafka/broker/apis/shared/member-ids.ts';
+import type { GroupDescription } from '../../../metadata/groups/queries.ts';
+import { readersOf, subscriptionOf } from '../../../metadata/groups/readers.ts';
+import { partitionId } from '../../../metadata/model.ts';
+import { deadlineIn, type Deadline } from '../../../consensus/client/waiting.ts';
+import { fits } from '../../../base/text/wildcards.ts';
+import { watchFetches } from '../waits/consumer-positions.ts';
+import type { Consumers } from '../waits/consumers.ts';
+import { getConsumers, repeatUntil, watch, type ClusterParts, type WatchedCluster } from '../waits/cluster-snapshot.ts';
+import { createMemberSweep } from './vanished-members.ts';
+import { ABSENCE_MS, LOOKUP_TIMEOUT_MS, POLLED_MS } from '../../../kafka/broker/wait-durations.ts';
 
 export async function resetAndRejoin(
   parts: ClusterParts,

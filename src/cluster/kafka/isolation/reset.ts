@@ -1,10 +1,10 @@
 /** `cluster.reset()`: once the nodes are back, restarts the brokers and returns to the baseline. */
-import { deadlineIn } from '../../../consensus/client/waiting.js';
-import type { KafkaHost } from '../hosts/kafka-application.js';
-import type { Cluster } from '../../cluster.js';
-import { awaitEarlierWrites, onRevivedNodes } from '../../revive-nodes.js';
-import { fitTimeoutMs } from '../../../base/time/default-timeouts.js';
-import { RETRY_TIMEOUT_MS } from '../../../kafka/broker/wait-durations.js';
+import { deadlineIn } from '../../../consensus/client/waiting.ts';
+import type { KafkaHost } from '../hosts/kafka-application.ts';
+import type { Cluster } from '../../cluster.ts';
+import { awaitEarlierWrites, onRevivedNodes } from '../../revive-nodes.ts';
+import { fitTimeoutMs } from '../../../base/time/default-timeouts.ts';
+import { RETRY_TIMEOUT_MS } from '../../../kafka/broker/wait-durations.ts';
 
 export async function resetCluster(cluster: Cluster, host: KafkaHost): Promise<void> {
   const { baseline } = host.application.isolation;

@@ -1,8 +1,8 @@
 /** The options that `clear()` and `waitForIdle()` share, and whose defaults `setTestOptions()` replaces. */
-import { invalid } from '../../../base/errors/errors.js';
-import { integer, MAX_DELAY_MS } from '../../../consensus/client/start-options.js';
-import type { TestOptions } from '../cluster.js';
-import { QUIET_MS } from '../../../kafka/broker/wait-durations.js';
+import { invalid } from '../../../base/errors/errors.ts';
+import { integer, MAX_DELAY_MS } from '../../../consensus/client/start-options.ts';
+import type { TestOptions } from '../cluster.ts';
+import { QUIET_MS } from '../../../kafka/broker/wait-durations.ts';
 
 export const TEST_OPTION_NAMES = ['quietMs', 'keptTopics', 'waitForCommits'];
 

@@ -1,8 +1,8 @@
 /** Removes the members whose clients are gone. They would hold their partitions until their sessions end. */
-import { ClusterError } from '../../../base/errors/errors.js';
-import type { Consumers } from '../waits/consumers.js';
-import type { WatchedCluster } from '../waits/cluster-snapshot.js';
-import { SILENCE_MS } from '../../../kafka/broker/wait-durations.js';
+import { ClusterError } from '../../../base/errors/errors.ts';
+import type { Consumers } from '../waits/consumers.ts';
+import type { WatchedCluster } from '../waits/cluster-snapshot.ts';
+import { SILENCE_MS } from '../../../kafka/broker/wait-durations.ts';
 
 /**
  * Call the returned function with each snapshot of one wait. It removes a member at once if its client has closed the

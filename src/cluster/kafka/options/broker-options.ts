@@ -2,30 +2,30 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { must } from '../../../base/errors/assert.js';
-import { findRelease, RELEASE_FORM } from '../../../kafka/protocol/releases.js';
+import { must } from '../../../base/errors/assert.ts';
+import { findRelease, RELEASE_FORM } from '../../../kafka/protocol/releases.ts';
 import {
   defaultOf,
   findSetting,
   MAX_RUNNING_BROKERS,
   rangeOf,
   type SettingName,
-} from '../../../kafka/broker/settings/catalog.js';
-import type { BrokerOptions as RunningOptions } from '../../../kafka/broker/shell.js';
-import { invalid } from '../../../base/errors/errors.js';
-import { warn } from '../../../base/errors/warn.js';
-import { refuseUnknown } from '../../../base/input/known-names.js';
-import { integer, MAX_DELAY_MS } from '../../../consensus/client/start-options.js';
-import { SKIPS_NONCE_CHECK } from '../../../base/input/drop-in-options.js';
-import { BrokerPlans, type BrokerPlan } from './broker-plans.js';
+} from '../../../kafka/broker/settings/catalog.ts';
+import type { BrokerOptions as RunningOptions } from '../../../kafka/broker/shell.ts';
+import { invalid } from '../../../base/errors/errors.ts';
+import { warn } from '../../../base/errors/warn.ts';
+import { refuseUnknown } from '../../../base/input/known-names.ts';
+import { integer, MAX_DELAY_MS } from '../../../consensus/client/start-options.ts';
+import { SKIPS_NONCE_CHECK } from '../../../base/input/drop-in-options.ts';
+import { BrokerPlans, type BrokerPlan } from './broker-plans.ts';
 import {
   authorizationOption,
   type BrokerAuthorizationOptions,
   type BrokerSaslOptions,
   type BrokerTlsOptions,
-} from './broker-security.js';
-import { MAX_PORT } from './listener-options.js';
-import { listIn, SettingReader, wrongSetting } from './setting-reader.js';
+} from './broker-security.ts';
+import { MAX_PORT } from './listener-options.ts';
+import { listIn, SettingReader, wrongSetting } from './setting-reader.ts';
 import {
   checkTexts,
   readAuthorization,
@@ -34,9 +34,9 @@ import {
   readTopicDefaults,
   refuseFixed,
   STANDARD_AUTHORIZER,
-} from './shared-settings.js';
-import { warningsOfUnread } from './unread-settings.js';
-import { createInitialIds } from './initial-ids.js';
+} from './shared-settings.ts';
+import { warningsOfUnread } from './unread-settings.ts';
+import { createInitialIds } from './initial-ids.ts';
 
 /** Settings of a Kafka broker under their own names, as in `server.properties`. */
 type KafkaSettings = Readonly<Record<string, number | string | boolean | undefined>>;

@@ -3,11 +3,11 @@
  * one broker. Further brokers are like the last of these, with the next ids and ports.
  */
 import { networkInterfaces } from 'node:os';
-import { must } from '../../../base/errors/assert.js';
-import { addressText } from '../../../kafka/broker/endpoints.js';
-import type { Listener } from '../../../kafka/broker/control/host-messages.js';
-import { MAX_BROKER_ID } from '../../../metadata/limits.js';
-import { saslOption, tlsOption } from './broker-security.js';
+import { must } from '../../../base/errors/assert.ts';
+import { addressText } from '../../../kafka/broker/endpoints.ts';
+import type { Listener } from '../../../kafka/broker/control/host-messages.ts';
+import { MAX_BROKER_ID } from '../../../metadata/limits.ts';
+import { saslOption, tlsOption } from './broker-security.ts';
 import {
   checkPorts,
   isLoopback,
@@ -15,11 +15,11 @@ import {
   readEndpoints,
   withPorts,
   type PlannedEndpoint,
-} from './listener-options.js';
-import { readSecurity, type GivenSecurity } from './listener-security.js';
-import { wrongSetting, type SettingReader } from './setting-reader.js';
-import { shownTexts } from './shared-settings.js';
-import { hasTokens } from '../../../kafka/broker/security/sasl-users.js';
+} from './listener-options.ts';
+import { readSecurity, type GivenSecurity } from './listener-security.ts';
+import { wrongSetting, type SettingReader } from './setting-reader.ts';
+import { shownTexts } from './shared-settings.ts';
+import { hasTokens } from '../../../kafka/broker/security/sasl-users.ts';
 
 export interface BrokerPlan {
   readonly id: number;

@@ -3,19 +3,19 @@
  * do. Errors never contain secrets.
  */
 import { createSecureContext } from 'node:tls';
-import type { BrokerTls } from '../../../kafka/broker/control/host-messages.js';
-import type { AuthorizationConfig } from '../../../kafka/broker/security/access-rules.js';
+import type { BrokerTls } from '../../../kafka/broker/control/host-messages.ts';
+import type { AuthorizationConfig } from '../../../kafka/broker/security/access-rules.ts';
 import {
   hasTokens,
   PASSWORD_MECHANISMS,
   SASL_MECHANISMS,
   type SaslConfig,
   type SaslMechanism,
-} from '../../../kafka/broker/security/sasl-users.js';
-import { invalid } from '../../../base/errors/errors.js';
-import { refuseUnknown } from '../../../base/input/known-names.js';
-import { causeOf } from '../../../base/errors/system-errors.js';
-import { makeCertificate } from './own-certificate.js';
+} from '../../../kafka/broker/security/sasl-users.ts';
+import { invalid } from '../../../base/errors/errors.ts';
+import { refuseUnknown } from '../../../base/input/known-names.ts';
+import { causeOf } from '../../../base/errors/system-errors.ts';
+import { makeCertificate } from './own-certificate.ts';
 
 export interface BrokerTlsOptions {
   /** The brokers' certificate, as PEM. Intermediate certificates may follow. */

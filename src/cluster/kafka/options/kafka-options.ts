@@ -1,13 +1,13 @@
 /** Resolves the options of a cluster that runs Kafka's metadata, with those of its brokers and schema registry. */
-import { fitTimeoutMs } from '../../../base/time/default-timeouts.js';
+import { fitTimeoutMs } from '../../../base/time/default-timeouts.ts';
 import {
   brokerSessionOption,
   resolveRaftOptions,
   type GivenOptions,
   type ResolvedOptions,
-} from '../../options/options.js';
-import { brokerOptions, type BrokerOptions, type ResolvedBrokerOptions } from './broker-options.js';
-import { registryOptions, type SchemaRegistryOptions } from './registry-options.js';
+} from '../../options/options.ts';
+import { brokerOptions, type BrokerOptions, type ResolvedBrokerOptions } from './broker-options.ts';
+import { registryOptions, type SchemaRegistryOptions } from './registry-options.ts';
 
 export interface ResolvedKafkaOptions extends ResolvedOptions {
   readonly stateMachine: null;

@@ -6,8 +6,8 @@ import {
   type Address,
   type Endpoint,
   type SecurityProtocol,
-} from '../../../kafka/broker/endpoints.js';
-import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
+} from '../../../kafka/broker/endpoints.ts';
+import { listIn, wrongSetting, type SettingReader } from './setting-reader.ts';
 
 export const MAX_PORT = 65_535;
 const DEFAULT_PORT = 9_092;

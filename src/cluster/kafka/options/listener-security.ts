@@ -4,19 +4,19 @@
  */
 import { readFileSync } from 'node:fs';
 import { createSecureContext, type TlsOptions } from 'node:tls';
-import type { Endpoint } from '../../../kafka/broker/endpoints.js';
-import type { BrokerTls, Listener } from '../../../kafka/broker/control/host-messages.js';
-import { NAME_RULES, readNameRules } from '../../../kafka/broker/security/name-rules.js';
-import { SASL_MECHANISMS, type SaslConfig, type SaslMechanism } from '../../../kafka/broker/security/sasl-users.js';
-import { BROKER_SECTION, optionsOf, readJaas } from '../../../kafka/client/jaas-config.js';
-import { readKeystore, readTruststore } from '../../../kafka/client/stores/read-stores.js';
-import { UnreadableStore } from '../../../kafka/client/stores/store.js';
-import { keptFiles } from '../../../base/input/kept-files.js';
-import type { ClientTls } from '../../../base/platform/http-client.js';
-import { causeOf } from '../../../base/errors/system-errors.js';
-import { findCipherSuite } from './cipher-suites.js';
-import { listIn, wrongSetting, SettingReader } from './setting-reader.js';
-import { readTokenRules } from './token-rules.js';
+import type { Endpoint } from '../../../kafka/broker/endpoints.ts';
+import type { BrokerTls, Listener } from '../../../kafka/broker/control/host-messages.ts';
+import { NAME_RULES, readNameRules } from '../../../kafka/broker/security/name-rules.ts';
+import { SASL_MECHANISMS, type SaslConfig, type SaslMechanism } from '../../../kafka/broker/security/sasl-users.ts';
+import { BROKER_SECTION, optionsOf, readJaas } from '../../../kafka/client/jaas-config.ts';
+import { readKeystore, readTruststore } from '../../../kafka/client/stores/read-stores.ts';
+import { UnreadableStore } from '../../../kafka/client/stores/store.ts';
+import { keptFiles } from '../../../base/input/kept-files.ts';
+import type { ClientTls } from '../../../base/platform/http-client.ts';
+import { causeOf } from '../../../base/errors/system-errors.ts';
+import { findCipherSuite } from './cipher-suites.ts';
+import { listIn, wrongSetting, SettingReader } from './setting-reader.ts';
+import { readTokenRules } from './token-rules.ts';
 
 /** From the `tls` and `sasl` options. They supply a certificate to listeners whose settings lack one, and add users. */
 export type GivenSecurity = Pick<Listener, 'tls' | 'sasl'>;

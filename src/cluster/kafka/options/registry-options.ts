@@ -1,9 +1,9 @@
 /** The options of a schema registry, with their defaults and checks. */
-import { invalid } from '../../../base/errors/errors.js';
-import { refuseUnknown } from '../../../base/input/known-names.js';
-import { integer } from '../../../consensus/client/start-options.js';
-import { MAX_PORT } from './listener-options.js';
-import { isObject } from '../../../base/input/objects.js';
+import { invalid } from '../../../base/errors/errors.ts';
+import { refuseUnknown } from '../../../base/input/known-names.ts';
+import { integer } from '../../../consensus/client/start-options.ts';
+import { MAX_PORT } from './listener-options.ts';
+import { isObject } from '../../../base/input/objects.ts';
 
 export interface SchemaRegistryOptions {
   /** Default: 127.0.0.1. Anyone who can reach another address may read, change and delete all schemas. */

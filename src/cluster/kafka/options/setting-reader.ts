@@ -1,9 +1,9 @@
 /** Reads the settings of one of Kafka's brokers, and remembers which of them have taken effect. */
-import { findSetting, isForListener, rangeOf, SETTINGS, settingsWith } from '../../../kafka/broker/settings/catalog.js';
-import { isIgnoredSetting } from '../../../kafka/broker/settings/ignored-settings.js';
-import { invalid, type ClusterError } from '../../../base/errors/errors.js';
-import { unknownName } from '../../../base/input/known-names.js';
-import { asSentence } from '../../../base/text/words.js';
+import { findSetting, isForListener, rangeOf, SETTINGS, settingsWith } from '../../../kafka/broker/settings/catalog.ts';
+import { isIgnoredSetting } from '../../../kafka/broker/settings/ignored-settings.ts';
+import { invalid, type ClusterError } from '../../../base/errors/errors.ts';
+import { unknownName } from '../../../base/input/known-names.ts';
+import { asSentence } from '../../../base/text/words.ts';
 
 /** A misspelt name is compared with these. The first of equally near ones is suggested. */
 const SETTING_NAMES = [...settingsWith('limit'), ...settingsWith('topic'), ...SETTINGS].map(({ name }) => name);

@@ -1,6 +1,6 @@
 /** Reads the Kafka settings that all brokers of a cluster share. */
-import { must } from '../../../base/errors/assert.js';
-import type { AuthorizationConfig } from '../../../kafka/broker/security/access-rules.js';
+import { must } from '../../../base/errors/assert.ts';
+import type { AuthorizationConfig } from '../../../kafka/broker/security/access-rules.ts';
 import {
   ASSIGNMENT_BOUNDS,
   findSetting,
@@ -11,15 +11,15 @@ import {
   settingsWith,
   synonymsOfTopic,
   type GivenLimits,
-} from '../../../kafka/broker/settings/catalog.js';
-import { assignorsIn } from '../../../kafka/broker/settings/consumer-protocol.js';
-import { problemOfAddressLimits } from '../../../kafka/broker/settings/address-limits.js';
-import { CLUSTER_SETTINGS } from '../../../metadata/settings/cluster-settings.js';
-import { ASSIGNOR_NAMES } from '../../../metadata/groups/assignors.js';
-import type { GivenTopicDefaults } from '../../../kafka/broker/settings/topic-defaults.js';
-import { allowedValues, canonicalText } from '../../../metadata/settings/setting-values.js';
-import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.js';
-import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
+} from '../../../kafka/broker/settings/catalog.ts';
+import { assignorsIn } from '../../../kafka/broker/settings/consumer-protocol.ts';
+import { problemOfAddressLimits } from '../../../kafka/broker/settings/address-limits.ts';
+import { CLUSTER_SETTINGS } from '../../../metadata/settings/cluster-settings.ts';
+import { ASSIGNOR_NAMES } from '../../../metadata/groups/assignors.ts';
+import type { GivenTopicDefaults } from '../../../kafka/broker/settings/topic-defaults.ts';
+import { allowedValues, canonicalText } from '../../../metadata/settings/setting-values.ts';
+import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.ts';
+import { listIn, wrongSetting, type SettingReader } from './setting-reader.ts';
 
 export const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 /** The authorizers of ZooKeeper clusters follow the same rules. */

@@ -1,7 +1,7 @@
 /** Reads Kafka's settings for the signed tokens of OAUTHBEARER. */
 import { existsSync } from 'node:fs';
-import type { TokenRules } from '../../../kafka/broker/security/signed-token.js';
-import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
+import type { TokenRules } from '../../../kafka/broker/security/signed-token.ts';
+import { listIn, wrongSetting, type SettingReader } from './setting-reader.ts';
 
 const PACKAGE = 'org.apache.kafka.common.security.oauthbearer';
 const KEYS = 'sasl.oauthbearer.jwks.endpoint.url';

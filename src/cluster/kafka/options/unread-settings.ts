@@ -1,7 +1,7 @@
 /** The warnings about the settings that were given and have no effect. */
-import { findBaseSetting } from '../../../kafka/broker/settings/catalog.js';
-import { findDifference } from '../../../kafka/broker/settings/ignored-settings.js';
-import type { SettingReader } from './setting-reader.js';
+import { findBaseSetting } from '../../../kafka/broker/settings/catalog.ts';
+import { findDifference } from '../../../kafka/broker/settings/ignored-settings.ts';
+import type { SettingReader } from './setting-reader.ts';
 
 /** Call this once all settings that take effect have been read. */
 export function warningsOfUnread(configs: readonly SettingReader[]): string[] {

@@ -2,7 +2,7 @@
  * Turns the observations of all brokers into findings about client behaviour that Kafka allows, but that is harmful in
  * production.
  */
-import { nameClient, type Findings } from '../../../kafka/broker/findings/findings.js';
+import { nameClient, type Findings } from '../../../kafka/broker/findings/findings.ts';
 import {
   FEW_MESSAGES,
   MAX_KEY_BYTES,
@@ -10,8 +10,8 @@ import {
   type SeenKeys,
   type SeenWrite,
   type Observation,
-} from '../../../kafka/broker/findings/observations.js';
-import type { DisturbedRequests } from '../faults/disturbed-requests.js';
+} from '../../../kafka/broker/findings/observations.ts';
+import type { DisturbedRequests } from '../faults/disturbed-requests.ts';
 
 const MANY_PRODUCERS = 10;
 /** Grace period: producers that start together have, for a moment, each written only one message. */

@@ -1,6 +1,6 @@
 /** Records the test helper calls while a test is watched or requests are recorded, for the test's report and trace. */
-import { messageOf } from '../../../base/errors/errors.js';
-import { Date } from '../../../base/time/real-time.js';
+import { messageOf } from '../../../base/errors/errors.ts';
+import { Date } from '../../../base/time/real-time.ts';
 
 export interface HelperCall {
   /** Such as `send`, `waitForGroup` or `reset`. `plant` is a message that a drill sent. */

@@ -1,11 +1,11 @@
 /**
  * Finds why a wait timed out, where the recorded activity proves it. The rest of a report draws no conclusions. Pure.
  */
-import { counted } from '../../../base/text/words.js';
-import type { WaitedFor } from '../helpers/helper-client.js';
-import type { MessageTimeline } from './message-timelines.js';
-import type { TestActivity } from './test-activity.js';
-import { listed, refusalTexts, timeOf } from './words.js';
+import { counted } from '../../../base/text/words.ts';
+import type { WaitedFor } from '../helpers/helper-client.ts';
+import type { MessageTimeline } from './message-timelines.ts';
+import type { TestActivity } from './test-activity.ts';
+import { listed, refusalTexts, timeOf } from './words.ts';
 
 export interface UnmetWait {
   readonly awaited: WaitedFor;

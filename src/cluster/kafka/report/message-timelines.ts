@@ -2,11 +2,11 @@
  * Follows the messages of a test, topic by topic: who wrote them, who received them, and which group committed them.
  * Pure.
  */
-import type { ConnectionRecord, Span } from '../../../kafka/broker/clients/activity.js';
-import type { Written } from '../../../kafka/broker/control/written-since.js';
-import { partitionId } from '../../../metadata/model.js';
-import type { TestActivity } from './test-activity.js';
-import { nameOf } from './words.js';
+import type { ConnectionRecord, Span } from '../../../kafka/broker/clients/activity.ts';
+import type { Written } from '../../../kafka/broker/control/written-since.ts';
+import { partitionId } from '../../../metadata/model.ts';
+import type { TestActivity } from './test-activity.ts';
+import { nameOf } from './words.ts';
 
 /** What one party has done with the messages of a topic. Times are in Unix ms. */
 export interface Step {

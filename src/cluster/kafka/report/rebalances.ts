@@ -1,11 +1,11 @@
 /** `cluster.rebalances()`: the history that the nodes keep, with the reasons that clients have given to the brokers. */
-import type { Rebalance } from '../../../kafka/broker/findings/given-reasons.js';
-import { ClusterError } from '../../../base/errors/errors.js';
-import type { RebalanceCause, RecordedRebalance } from '../../../metadata/groups/recorded-rebalance.js';
-import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
-import type { ReadOptions } from '../../../consensus/client/options.js';
-import { checkGroupId } from '../waits/group-waits.js';
-import type { RunningBrokers } from '../hosts/running-brokers.js';
+import type { Rebalance } from '../../../kafka/broker/findings/given-reasons.ts';
+import { ClusterError } from '../../../base/errors/errors.ts';
+import type { RebalanceCause, RecordedRebalance } from '../../../metadata/groups/recorded-rebalance.ts';
+import type { MetadataStore } from '../../../metadata/store/metadata-store.ts';
+import type { ReadOptions } from '../../../consensus/client/options.ts';
+import { checkGroupId } from '../waits/group-waits.ts';
+import type { RunningBrokers } from '../hosts/running-brokers.ts';
 
 export async function listRebalances(
   store: MetadataStore,

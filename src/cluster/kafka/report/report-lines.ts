@@ -1,13 +1,13 @@
 /** The report of a failed test: what the brokers saw, in a few lines. It states nothing that the record lacks. Pure. */
-import type { ClientError, ClientInfo } from '../../../kafka/broker/clients/client-info.js';
-import { printable } from '../../../base/text/printable.js';
-import { asSentence, counted } from '../../../base/text/words.js';
-import type { HelperCall } from './call-log.js';
-import { findCause, type UnmetWait } from './causes.js';
-import { followMessages, type MessageTimeline, type Step } from './message-timelines.js';
-import { offlineLines, stoppedFetchLines } from './stalls.js';
-import type { TestActivity, SeenGroup } from './test-activity.js';
-import { listed, nameOf, refusalTexts, timeOf } from './words.js';
+import type { ClientError, ClientInfo } from '../../../kafka/broker/clients/client-info.ts';
+import { printable } from '../../../base/text/printable.ts';
+import { asSentence, counted } from '../../../base/text/words.ts';
+import type { HelperCall } from './call-log.ts';
+import { findCause, type UnmetWait } from './causes.ts';
+import { followMessages, type MessageTimeline, type Step } from './message-timelines.ts';
+import { offlineLines, stoppedFetchLines } from './stalls.ts';
+import type { TestActivity, SeenGroup } from './test-activity.ts';
+import { listed, nameOf, refusalTexts, timeOf } from './words.ts';
 
 /** The report's line limit. A launcher may add one more line for a set-up, and one for a trace. */
 const MAX_LINES = 14;

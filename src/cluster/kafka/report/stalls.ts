@@ -1,8 +1,8 @@
 /** Finds where messages cannot move: partitions without a leader, and consumers that have stopped fetching. Pure. */
-import type { ConnectionRecord } from '../../../kafka/broker/clients/activity.js';
-import { partitionId, type PartitionInfo } from '../../../metadata/model.js';
-import type { ConsumedPartition, TestActivity } from './test-activity.js';
-import { listed, nameOf, timeOf } from './words.js';
+import type { ConnectionRecord } from '../../../kafka/broker/clients/activity.ts';
+import { partitionId, type PartitionInfo } from '../../../metadata/model.ts';
+import type { ConsumedPartition, TestActivity } from './test-activity.ts';
+import { listed, nameOf, timeOf } from './words.ts';
 
 /** A consumer that polls has a fetch pending nearly all the time. */
 const FETCH_GAP_MS = 250;

@@ -1,14 +1,14 @@
 /** Adds to a wait's timeout why a client gets no further: a rejected request version, or a lost coordinator. */
-import type { RecordedError } from '../../../kafka/broker/clients/client-info.js';
-import { ClusterError } from '../../../base/errors/errors.js';
-import { deadlineIn, endsBy } from '../../../consensus/client/waiting.js';
-import { printable } from '../../../base/text/printable.js';
-import { asSentence } from '../../../base/text/words.js';
-import type { BrokerSet } from '../hosts/broker-set.js';
-import type { IsolationState } from '../isolation/isolation-state.js';
-import { refusalTexts } from './words.js';
-import { LOOKUP_TIMEOUT_MS } from '../../../kafka/broker/wait-durations.js';
-import { quotedRefusals } from './test-reports.js';
+import type { RecordedError } from '../../../kafka/broker/clients/client-info.ts';
+import { ClusterError } from '../../../base/errors/errors.ts';
+import { deadlineIn, endsBy } from '../../../consensus/client/waiting.ts';
+import { printable } from '../../../base/text/printable.ts';
+import { asSentence } from '../../../base/text/words.ts';
+import type { BrokerSet } from '../hosts/broker-set.ts';
+import type { IsolationState } from '../isolation/isolation-state.ts';
+import { refusalTexts } from './words.ts';
+import { LOOKUP_TIMEOUT_MS } from '../../../kafka/broker/wait-durations.ts';
+import { quotedRefusals } from './test-reports.ts';
 
 const MAX_NAMED = 2;
 

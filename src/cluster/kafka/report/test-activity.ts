@@ -1,22 +1,22 @@
 /** Gathers what the brokers have seen since a test began. It runs only after a failure, so it may take its time. */
-import { clientOf } from '../../../kafka/broker/apis/shared/member-ids.js';
-import type { ClientInfo } from '../../../kafka/broker/clients/client-info.js';
-import type { Activity, ConnectionRecord, LateStart } from '../../../kafka/broker/clients/activity.js';
-import type { Written, LogEnds } from '../../../kafka/broker/control/written-since.js';
-import type { NamedPartition } from '../../../kafka/broker/log/partition-state.js';
-import { ClusterError } from '../../../base/errors/errors.js';
-import type { GroupDescription } from '../../../metadata/groups/queries.js';
-import { readPartitionsOf, subscriptionOf } from '../../../metadata/groups/readers.js';
-import type { PartitionInfo } from '../../../metadata/model.js';
-import type { ConsumerGroup } from '../../../metadata/store/consumer-groups.js';
-import { deadlineIn, endsBy } from '../../../consensus/client/waiting.js';
-import { Date } from '../../../base/time/real-time.js';
-import type { Cluster } from '../../cluster.js';
-import { listFaults } from '../faults/faults-in-force.js';
-import { isOpen } from '../waits/idle.js';
-import type { ClusterParts } from '../waits/cluster-snapshot.js';
-import type { KnownMetadata } from '../waits/known-metadata.js';
-import type { HelperCall } from './call-log.js';
+import { clientOf } from '../../../kafka/broker/apis/shared/member-ids.ts';
+import type { ClientInfo } from '../../../kafka/broker/clients/client-info.ts';
+import type { Activity, ConnectionRecord, LateStart } from '../../../kafka/broker/clients/activity.ts';
+import type { Written, LogEnds } from '../../../kafka/broker/control/written-since.ts';
+import type { NamedPartition } from '../../../kafka/broker/log/partition-state.ts';
+import { ClusterError } from '../../../base/errors/errors.ts';
+import type { GroupDescription } from '../../../metadata/groups/queries.ts';
+import { readPartitionsOf, subscriptionOf } from '../../../metadata/groups/readers.ts';
+import type { PartitionInfo } from '../../../metadata/model.ts';
+import type { ConsumerGroup } from '../../../metadata/store/consumer-groups.ts';
+import { deadlineIn, endsBy } from '../../../consensus/client/waiting.ts';
+import { Date } from '../../../base/time/real-time.ts';
+import type { Cluster } from '../../cluster.ts';
+import { listFaults } from '../faults/faults-in-force.ts';
+import { isOpen } from '../waits/idle.ts';
+import type { ClusterParts } from '../waits/cluster-snapshot.ts';
+import type { KnownMetadata } from '../waits/known-metadata.ts';
+import type { HelperCall } from './call-log.ts';
 
 /** The moment at which a test began. */
 export interface TestStart {

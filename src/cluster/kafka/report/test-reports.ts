@@ -3,14 +3,14 @@
  * tests pass.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { ClusterError } from '../../../base/errors/errors.js';
-import { Date } from '../../../base/time/real-time.js';
-import type { TestWatch } from '../cluster.js';
-import type { WaitedFor } from '../helpers/helper-client.js';
-import type { UnmetWait } from './causes.js';
-import type { TestStart, ReportedCluster } from './test-activity.js';
-import type { CallLog } from './call-log.js';
-import type { ClientError } from '../../../kafka/broker/clients/client-info.js';
+import { ClusterError } from '../../../base/errors/errors.ts';
+import { Date } from '../../../base/time/real-time.ts';
+import type { TestWatch } from '../cluster.ts';
+import type { WaitedFor } from '../helpers/helper-client.ts';
+import type { UnmetWait } from './causes.ts';
+import type { TestStart, ReportedCluster } from './test-activity.ts';
+import type { CallLog } from './call-log.ts';
+import type { ClientError } from '../../../kafka/broker/clients/client-info.ts';
 
 /** The refusal that the message of a timeout quotes, so that no later explanation repeats it. */
 export const quotedRefusals = new WeakMap<Error, ClientError>();
@@ -45,8 +45,8 @@ export class TestReports {
     const review: TestWatch['review'] = async () => {
       const wait = [...this.#waits].at(-1) ?? this.#lastUnmet;
       const [{ gatherTestActivity: gatherSeen }, { reportLines, isUnused }] = await Promise.all([
-        import('./test-activity.js'),
-        import('./report-lines.js'),
+        import('./test-activity.ts'),
+        import('./report-lines.ts'),
       ]);
       const seen = await gatherSeen(reported, beginning, REPORT_LIMIT_MS);
       return { lines: reportLines(seen, wait), isUnused: isUnused(seen, wait) };
@@ -68,8 +68,8 @@ export class TestReports {
       const unmet = (this.#lastUnmet = { awaited, endedAt: Date.now() });
       waits.delete(wait);
       const [{ gatherTestActivity: gatherSeen }, { explainWait }] = await Promise.all([
-        import('./test-activity.js'),
-        import('./report-lines.js'),
+        import('./test-activity.ts'),
+        import('./report-lines.ts'),
       ]);
       const seen = await gatherSeen(this.#reach(), this.#beginning, CAUSE_LIMIT_MS);
       if (!seen.isComplete && seen.faults.length + seen.written.length === 0) throw error;

@@ -1,5 +1,5 @@
 /** The phrases that the causes and the report share. */
-import type { ClientError, ClientInfo } from '../../../kafka/broker/clients/client-info.js';
+import type { ClientError, ClientInfo } from '../../../kafka/broker/clients/client-info.ts';
 
 const MAX_LISTED = 4;
 

@@ -1,16 +1,16 @@
 /** Takes snapshots of the metadata and the brokers' state, repeatedly until a wait is over. */
-import type { Activity } from '../../../kafka/broker/clients/activity.js';
-import type { LogRange } from '../../../kafka/broker/control/broker-snapshot.js';
-import { ClusterError } from '../../../base/errors/errors.js';
-import type { MetadataStore } from '../../../metadata/store/metadata-store.js';
-import { checkDeadline, endsBy, type Deadline } from '../../../consensus/client/waiting.js';
-import type { Clock } from '../../../base/time/clock.js';
-import type { BrokerSet, BrokerSnapshots } from '../hosts/broker-set.js';
-import type { IsolationState } from '../isolation/isolation-state.js';
-import { Consumers } from './consumers.js';
-import type { KnownMetadata, KnownPartition } from './known-metadata.js';
-import { createPollDelay } from './poll-delay.js';
-import type { NamedPartition } from '../../../kafka/broker/log/partition-state.js';
+import type { Activity } from '../../../kafka/broker/clients/activity.ts';
+import type { LogRange } from '../../../kafka/broker/control/broker-snapshot.ts';
+import { ClusterError } from '../../../base/errors/errors.ts';
+import type { MetadataStore } from '../../../metadata/store/metadata-store.ts';
+import { checkDeadline, endsBy, type Deadline } from '../../../consensus/client/waiting.ts';
+import type { Clock } from '../../../base/time/clock.ts';
+import type { BrokerSet, BrokerSnapshots } from '../hosts/broker-set.ts';
+import type { IsolationState } from '../isolation/isolation-state.ts';
+import { Consumers } from './consumers.ts';
+import type { KnownMetadata, KnownPartition } from './known-metadata.ts';
+import { createPollDelay } from './poll-delay.ts';
+import type { NamedPartition } from '../../../kafka/broker/log/partition-state.ts';
 
 /** The parts of a cluster that a clear or a wait works with. */
 export interface ClusterParts {

@@ -4,10 +4,10 @@
  * once its first commit or two commits in a row were prompt, or once it has committed the messages of one fetch one by
  * one. It stops counting once its commits keep a fixed interval, whenever their messages arrive. Pure.
  */
-import type { Activity, Commit, PartitionRecord, Span } from '../../../kafka/broker/clients/activity.js';
-import { partitionId } from '../../../metadata/model.js';
-import type { Consumers } from './consumers.js';
-import { NOTICEABLE_MS, PROMPT_MS } from '../../../kafka/broker/wait-durations.js';
+import type { Activity, Commit, PartitionRecord, Span } from '../../../kafka/broker/clients/activity.ts';
+import { partitionId } from '../../../metadata/model.ts';
+import type { Consumers } from './consumers.ts';
+import { NOTICEABLE_MS, PROMPT_MS } from '../../../kafka/broker/wait-durations.ts';
 
 /** From this score on, a group counts as committing on a timer. */
 const TIMER_SCORE = 4;

@@ -5,17 +5,17 @@
  * every message was therefore committed when the offsets were read, and no handler was left that could write to the
  * next service of a chain.
  */
-import type { LogTail } from '../../../kafka/broker/control/log-tails.js';
-import { partitionId } from '../../../metadata/model.js';
-import { printableJson } from '../../../base/text/printable.js';
-import { fits } from '../../../base/text/wildcards.js';
-import { counted } from '../../../base/text/words.js';
-import { isClearable, type ClusterParts, type ClusterSnapshot } from './cluster-snapshot.js';
-import type { KnownGroup, KnownMetadata, KnownPartition } from './known-metadata.js';
-import { Readers, topicsOf, type MemberReader } from './readers.js';
-import { describeUncommitted, findUncommitted } from './uncommitted.js';
-import { findUnnoticedTopics } from './unnoticed-topics.js';
-import type { BusyReason } from './busy-reason.js';
+import type { LogTail } from '../../../kafka/broker/control/log-tails.ts';
+import { partitionId } from '../../../metadata/model.ts';
+import { printableJson } from '../../../base/text/printable.ts';
+import { fits } from '../../../base/text/wildcards.ts';
+import { counted } from '../../../base/text/words.ts';
+import { isClearable, type ClusterParts, type ClusterSnapshot } from './cluster-snapshot.ts';
+import type { KnownGroup, KnownMetadata, KnownPartition } from './known-metadata.ts';
+import { Readers, topicsOf, type MemberReader } from './readers.ts';
+import { describeUncommitted, findUncommitted } from './uncommitted.ts';
+import { findUnnoticedTopics } from './unnoticed-topics.ts';
+import type { BusyReason } from './busy-reason.ts';
 
 const MAX_LISTED = 10;
 

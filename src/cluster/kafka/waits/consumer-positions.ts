@@ -3,14 +3,14 @@
  * looks up its offsets after it has received its assignment, and with `auto.offset.reset=latest` it misses what is sent
  * before that. Its next Fetch is the proof.
  */
-import type { GroupDescription } from '../../../metadata/groups/queries.js';
-import { readersOf } from '../../../metadata/groups/readers.js';
-import { partitionId } from '../../../metadata/model.js';
-import type { GroupApi } from '../../../metadata/store/group-calls.js';
-import type { Consumers } from './consumers.js';
-import { consumersOf, type ClusterParts } from './cluster-snapshot.js';
-import { Readers } from './readers.js';
-import { ASSIGNMENT_TIMEOUT_MS } from '../../../kafka/broker/wait-durations.js';
+import type { GroupDescription } from '../../../metadata/groups/queries.ts';
+import { readersOf } from '../../../metadata/groups/readers.ts';
+import { partitionId } from '../../../metadata/model.ts';
+import type { GroupApi } from '../../../metadata/store/group-calls.ts';
+import type { Consumers } from './consumers.ts';
+import { consumersOf, type ClusterParts } from './cluster-snapshot.ts';
+import { Readers } from './readers.ts';
+import { ASSIGNMENT_TIMEOUT_MS } from '../../../kafka/broker/wait-durations.ts';
 
 /** The positions that are proven within one generation of a group. */
 interface Positions {

@@ -1,9 +1,9 @@
 /** The groups and consumers of this process's brokers at one moment, and what that shows about their members. Pure. */
-import { clientOf } from '../../../kafka/broker/apis/shared/member-ids.js';
-import type { Activity, Membership } from '../../../kafka/broker/clients/activity.js';
-import type { GroupDescription, GroupMemberDescription } from '../../../metadata/groups/queries.js';
-import { isSettled } from '../../../metadata/groups/readers.js';
-import { BACK_OFF_MS, REJOIN_MS, SILENCE_MS } from '../../../kafka/broker/wait-durations.js';
+import { clientOf } from '../../../kafka/broker/apis/shared/member-ids.ts';
+import type { Activity, Membership } from '../../../kafka/broker/clients/activity.ts';
+import type { GroupDescription, GroupMemberDescription } from '../../../metadata/groups/queries.ts';
+import { isSettled } from '../../../metadata/groups/readers.ts';
+import { BACK_OFF_MS, REJOIN_MS, SILENCE_MS } from '../../../kafka/broker/wait-durations.ts';
 
 export interface ConsumerFacts {
   readonly unixMs: number;

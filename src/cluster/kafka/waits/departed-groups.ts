@@ -2,12 +2,12 @@
  * Warns of groups whose consumers have left with messages that they had received and not committed. kafkajs does that
  * when a handler keeps throwing, and restarts later. No broker can tell whether a consumer will return.
  */
-import type { ConnectionRecord, Delivery } from '../../../kafka/broker/clients/activity.js';
-import { partitionId } from '../../../metadata/model.js';
-import { printableJson } from '../../../base/text/printable.js';
-import { fits } from '../../../base/text/wildcards.js';
-import { isClearable, type ClusterParts, type ClusterSnapshot } from './cluster-snapshot.js';
-import type { KnownGroup } from './known-metadata.js';
+import type { ConnectionRecord, Delivery } from '../../../kafka/broker/clients/activity.ts';
+import { partitionId } from '../../../metadata/model.ts';
+import { printableJson } from '../../../base/text/printable.ts';
+import { fits } from '../../../base/text/wildcards.ts';
+import { isClearable, type ClusterParts, type ClusterSnapshot } from './cluster-snapshot.ts';
+import type { KnownGroup } from './known-metadata.ts';
 
 /** Without `waitForCommits`, only groups with offsets count, since many tests read without ever committing. */
 export async function warnOfDepartedGroups(

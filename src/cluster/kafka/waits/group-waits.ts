@@ -1,20 +1,20 @@
 /** `waitForGroup()` and `waitForConsumers()`, for any cluster. Loaded by the first call. */
-import { invalid } from '../../../base/errors/errors.js';
-import type { FoundTopic, KafkaClient } from '../../../kafka/client/client.js';
-import { unlessGone } from '../../../kafka/client/collecting.js';
-import { findEnd, findStart, hasBlockedMessages, readPartition } from '../../../kafka/client/reading.js';
-import { MAX_GROUP_MEMBERS } from '../../../metadata/limits.js';
-import { partitionId } from '../../../metadata/model.js';
-import { CLIENT_WAIT_TIMEOUT_MS } from '../../../base/time/default-timeouts.js';
-import { performance } from '../../../base/time/real-time.js';
-import { readOptions } from '../../../consensus/client/options.js';
-import { integer } from '../../../consensus/client/start-options.js';
-import { callerDeadline } from '../../../consensus/client/waiting.js';
-import type { ConsumersWait } from '../cluster.js';
-import { waitWithClient, type GroupFacts, type PositionWatch, type HelperContext } from '../helpers/helper-client.js';
-import { topicNotFound } from '../helpers/topic-calls.js';
-import type { GroupWait } from '../helpers/topic-messages.js';
-import { SUBSCRIPTION_TIMEOUT_MS } from '../../../kafka/broker/wait-durations.js';
+import { invalid } from '../../../base/errors/errors.ts';
+import type { FoundTopic, KafkaClient } from '../../../kafka/client/client.ts';
+import { unlessGone } from '../../../kafka/client/collecting.ts';
+import { findEnd, findStart, hasBlockedMessages, readPartition } from '../../../kafka/client/reading.ts';
+import { MAX_GROUP_MEMBERS } from '../../../metadata/limits.ts';
+import { partitionId } from '../../../metadata/model.ts';
+import { CLIENT_WAIT_TIMEOUT_MS } from '../../../base/time/default-timeouts.ts';
+import { performance } from '../../../base/time/real-time.ts';
+import { readOptions } from '../../../consensus/client/options.ts';
+import { integer } from '../../../consensus/client/start-options.ts';
+import { callerDeadline } from '../../../consensus/client/waiting.ts';
+import type { ConsumersWait } from '../cluster.ts';
+import { waitWithClient, type GroupFacts, type PositionWatch, type HelperContext } from '../helpers/helper-client.ts';
+import { topicNotFound } from '../helpers/topic-calls.ts';
+import type { GroupWait } from '../helpers/topic-messages.ts';
+import { SUBSCRIPTION_TIMEOUT_MS } from '../../../kafka/broker/wait-durations.ts';
 
 /** Resolves once the group has committed offsets past all messages of its topics. */
 export async function waitForGroup(

@@ -1,11 +1,11 @@
 /** `cluster.waitForIdle()`: polls consumers, groups and transactions until all are quiet. Loaded by the first call. */
-import { ClusterError } from '../../../base/errors/errors.js';
-import type { LogRange } from '../../../kafka/broker/control/broker-snapshot.js';
-import type { DescribedTransaction } from '../../../metadata/transactions/queries.js';
-import { isEnding } from '../../../metadata/transactions/transaction.js';
-import { remainingMs, timeoutMessage, type Deadline } from '../../../consensus/client/waiting.js';
-import type { ConsumerFacts } from './consumers.js';
-import { findUnread, topicsRead } from './unread.js';
+import { ClusterError } from '../../../base/errors/errors.ts';
+import type { LogRange } from '../../../kafka/broker/control/broker-snapshot.ts';
+import type { DescribedTransaction } from '../../../metadata/transactions/queries.ts';
+import { isEnding } from '../../../metadata/transactions/transaction.ts';
+import { remainingMs, timeoutMessage, type Deadline } from '../../../consensus/client/waiting.ts';
+import type { ConsumerFacts } from './consumers.ts';
+import { findUnread, topicsRead } from './unread.ts';
 import {
   isClearable,
   repeatUntil,
@@ -13,20 +13,20 @@ import {
   type ClusterParts,
   type ClusterSnapshot,
   type WatchedCluster,
-} from './cluster-snapshot.js';
-import { findUncommittedGroups, warnOfUnmatchedGroups } from './committed.js';
-import { warnOfDepartedGroups } from './departed-groups.js';
-import { blameReplication, waitForReplication } from './replication.js';
-import { describeUncommitted, findUncommitted, type Uncommitted } from './uncommitted.js';
-import { printable, printableJson } from '../../../base/text/printable.js';
-import type { LookUp } from '../../../kafka/broker/clients/activity.js';
+} from './cluster-snapshot.ts';
+import { findUncommittedGroups, warnOfUnmatchedGroups } from './committed.ts';
+import { warnOfDepartedGroups } from './departed-groups.ts';
+import { blameReplication, waitForReplication } from './replication.ts';
+import { describeUncommitted, findUncommitted, type Uncommitted } from './uncommitted.ts';
+import { printable, printableJson } from '../../../base/text/printable.ts';
+import type { LookUp } from '../../../kafka/broker/clients/activity.ts';
 import {
   BACK_OFF_MS,
   LONGEST_WORK_MS,
   NOTICEABLE_MS,
   STREAMS_LINGER_MS,
-} from '../../../kafka/broker/wait-durations.js';
-import { descriptionOf, type BusyReason } from './busy-reason.js';
+} from '../../../kafka/broker/wait-durations.ts';
+import { descriptionOf, type BusyReason } from './busy-reason.ts';
 
 const MAX_NAMED = 5;
 /** What Kafka Streams puts into the client id of each consumer. */

@@ -1,17 +1,17 @@
 /** A cache of the metadata for clears and waits, updated incrementally. Pure. */
-import { partitionKey, type NamedPartition, type PartitionKey } from '../../../kafka/broker/log/partition-state.js';
-import type { GroupDescription } from '../../../metadata/groups/queries.js';
+import { partitionKey, type NamedPartition, type PartitionKey } from '../../../kafka/broker/log/partition-state.ts';
+import type { GroupDescription } from '../../../metadata/groups/queries.ts';
 import {
   partitionId,
   type BrokerInfo,
   type PartitionInfo,
   type TopicConfig,
   type TopicInfo,
-} from '../../../metadata/model.js';
-import type { ChangedSince, WholeGroup, WholeTopic } from '../../../metadata/queries/changed-since.js';
-import { topicIdOf } from '../../../metadata/topic-id.js';
-import type { DescribedTransaction } from '../../../metadata/transactions/queries.js';
-import { subscriptionOf } from '../../../metadata/groups/readers.js';
+} from '../../../metadata/model.ts';
+import type { ChangedSince, WholeGroup, WholeTopic } from '../../../metadata/queries/changed-since.ts';
+import { topicIdOf } from '../../../metadata/topic-id.ts';
+import type { DescribedTransaction } from '../../../metadata/transactions/queries.ts';
+import { subscriptionOf } from '../../../metadata/groups/readers.ts';
 
 /**
  * Unchanged parts keep their identity from one version to the next. Each `changedAt` is a log index at or after the

@@ -1,7 +1,7 @@
 /** The delays between the polls of one wait. Each ends as soon as there is activity on a broker. */
-import type { Clock } from '../../../base/time/clock.js';
-import type { BrokerSet } from '../hosts/broker-set.js';
-import { MAX_POLL_MS, MIN_POLL_MS } from '../../../kafka/broker/wait-durations.js';
+import type { Clock } from '../../../base/time/clock.ts';
+import type { BrokerSet } from '../hosts/broker-set.ts';
+import { MAX_POLL_MS, MIN_POLL_MS } from '../../../kafka/broker/wait-durations.ts';
 
 export interface PolledCluster {
   readonly brokers: Pick<BrokerSet, 'activitySince'>;

@@ -3,13 +3,13 @@
  * can be any of those with its client id and partition. A fact is proven for the member only if it holds for as many of
  * these fetches as there are such members. Pure.
  */
-import { clientOf } from '../../../kafka/broker/apis/shared/member-ids.js';
-import type { Delivery, FetchPosition } from '../../../kafka/broker/clients/activity.js';
-import type { NamedPartition } from '../../../kafka/broker/log/partition-state.js';
-import type { GroupDescription } from '../../../metadata/groups/queries.js';
-import { readPartitionsOf, subscriptionOf } from '../../../metadata/groups/readers.js';
-import { partitionId } from '../../../metadata/model.js';
-import type { Consumers } from './consumers.js';
+import { clientOf } from '../../../kafka/broker/apis/shared/member-ids.ts';
+import type { Delivery, FetchPosition } from '../../../kafka/broker/clients/activity.ts';
+import type { NamedPartition } from '../../../kafka/broker/log/partition-state.ts';
+import type { GroupDescription } from '../../../metadata/groups/queries.ts';
+import { readPartitionsOf, subscriptionOf } from '../../../metadata/groups/readers.ts';
+import { partitionId } from '../../../metadata/model.ts';
+import type { Consumers } from './consumers.ts';
 
 export interface Reader extends NamedPartition {
   readonly clientId: string;

@@ -1,10 +1,10 @@
 /** Waits until written messages are readable. With `acks=1`, a service commits its input before its output is. */
-import { remainingMs, type Deadline } from '../../../consensus/client/waiting.js';
-import { isClearable, repeatUntil, type ClusterSnapshot, type WatchedCluster } from './cluster-snapshot.js';
-import { NOTICEABLE_MS } from '../../../kafka/broker/wait-durations.js';
-import type { KnownPartition } from './known-metadata.js';
-import type { BusyReason } from './busy-reason.js';
-import { partitionId } from '../../../metadata/model.js';
+import { remainingMs, type Deadline } from '../../../consensus/client/waiting.ts';
+import { isClearable, repeatUntil, type ClusterSnapshot, type WatchedCluster } from './cluster-snapshot.ts';
+import { NOTICEABLE_MS } from '../../../kafka/broker/wait-durations.ts';
+import type { KnownPartition } from './known-metadata.ts';
+import type { BusyReason } from './busy-reason.ts';
+import { partitionId } from '../../../metadata/model.ts';
 
 /** A test may heal a fault while it waits. If not, the rest of the time is for the test to go on after the warning. */
 const BLOCKED_SHARE = 0.8;

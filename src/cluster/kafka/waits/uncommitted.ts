@@ -1,8 +1,8 @@
 /** The messages that members have received, and that their groups have not committed. Pure. */
-import { partitionId } from '../../../metadata/model.js';
-import type { Consumers } from './consumers.js';
-import { groupsReading, Readers, type MemberReader } from './readers.js';
-import type { KnownMetadata } from './known-metadata.js';
+import { partitionId } from '../../../metadata/model.ts';
+import type { Consumers } from './consumers.ts';
+import { groupsReading, Readers, type MemberReader } from './readers.ts';
+import type { KnownMetadata } from './known-metadata.ts';
 
 export interface Uncommitted extends MemberReader {
   readonly from: number;

@@ -1,7 +1,7 @@
 /** Finds the new topics that librdkafka leaves out of its subscription until its next metadata refresh. Pure. */
-import { clientOf } from '../../../kafka/broker/apis/shared/member-ids.js';
-import type { Consumers } from './consumers.js';
-import { topicsOf } from './readers.js';
+import { clientOf } from '../../../kafka/broker/apis/shared/member-ids.ts';
+import type { Consumers } from './consumers.ts';
+import { topicsOf } from './readers.ts';
 
 /**
  * Describes each such topic that has messages by now. A lookup names no group, so it counts only if all groups that may

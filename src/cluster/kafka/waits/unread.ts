@@ -2,15 +2,15 @@
  * Finds the connected consumers that have not fetched all messages. A fetch at the end of a partition proves that a
  * consumer has, and so does a commit. Pure.
  */
-import type { LogRange } from '../../../kafka/broker/control/broker-snapshot.js';
-import type { GroupDescription } from '../../../metadata/groups/queries.js';
-import { readPartitionsOf } from '../../../metadata/groups/readers.js';
-import { partitionId } from '../../../metadata/model.js';
-import type { Consumers } from './consumers.js';
-import { groupsReading, Readers, topicsOf, type Fetcher, type Reader } from './readers.js';
-import type { KnownMetadata } from './known-metadata.js';
-import { ABSENCE_MS, NAMESAKE_MS } from '../../../kafka/broker/wait-durations.js';
-import type { BusyReason } from './busy-reason.js';
+import type { LogRange } from '../../../kafka/broker/control/broker-snapshot.ts';
+import type { GroupDescription } from '../../../metadata/groups/queries.ts';
+import { readPartitionsOf } from '../../../metadata/groups/readers.ts';
+import { partitionId } from '../../../metadata/model.ts';
+import type { Consumers } from './consumers.ts';
+import { groupsReading, Readers, topicsOf, type Fetcher, type Reader } from './readers.ts';
+import type { KnownMetadata } from './known-metadata.ts';
+import { ABSENCE_MS, NAMESAKE_MS } from '../../../kafka/broker/wait-durations.ts';
+import type { BusyReason } from './busy-reason.ts';
 
 export interface ReadFacts {
   readonly consumers: Consumers;

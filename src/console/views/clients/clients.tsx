@@ -1,18 +1,18 @@
 /** The view of Kafka clients: who is connected, which errors they got, and what was found about them. */
 import type { JSX } from 'preact';
-import type { ClientInfo } from '../../../index.js';
-import { useAbilities } from '../../abilities.js';
-import { Listing } from '../../components/listing.js';
-import { Name } from '../../components/name.js';
-import { usePageOf } from '../../components/paging.js';
-import { Panel } from '../../components/panel.js';
-import { usePolled } from '../../components/polling.js';
-import { SearchField } from '../../components/search.js';
-import { ViewHead } from '../../components/view.js';
-import { useQuery } from '../../location.js';
-import { circumstancesOf, errorsOf, isFound, keyOfClient, type ListedError } from '../../state/client-text.js';
-import { moment, plural, whole } from '../../state/numbers.js';
-import { Findings } from './findings.js';
+import type { ClientInfo } from '../../../index.ts';
+import { useAbilities } from '../../abilities.ts';
+import { Listing } from '../../components/listing.tsx';
+import { Name } from '../../components/name.tsx';
+import { usePageOf } from '../../components/paging.ts';
+import { Panel } from '../../components/panel.tsx';
+import { usePolled } from '../../components/polling.ts';
+import { SearchField } from '../../components/search.tsx';
+import { ViewHead } from '../../components/view.tsx';
+import { useQuery } from '../../location.ts';
+import { circumstancesOf, errorsOf, isFound, keyOfClient, type ListedError } from '../../state/client-text.ts';
+import { moment, plural, whole } from '../../state/numbers.ts';
+import { Findings } from './findings.tsx';
 
 const NO_ID = '(no id)';
 const SHOWN_NAMES = 3;

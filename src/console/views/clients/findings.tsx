@@ -1,15 +1,15 @@
 /** What clients did that Apache Kafka would refuse, or that harms in production. */
 import type { JSX } from 'preact';
-import type { Finding } from '../../../index.js';
-import { Listing } from '../../components/listing.js';
-import { usePageOf } from '../../components/paging.js';
-import { Panel } from '../../components/panel.js';
-import { usePolled } from '../../components/polling.js';
-import { useQuery } from '../../location.js';
-import { isFound } from '../../state/client-text.js';
-import { plural } from '../../state/numbers.js';
-import { hashOf } from '../../state/route.js';
-import { usePageState } from '../../store.js';
+import type { Finding } from '../../../index.ts';
+import { Listing } from '../../components/listing.tsx';
+import { usePageOf } from '../../components/paging.ts';
+import { Panel } from '../../components/panel.tsx';
+import { usePolled } from '../../components/polling.ts';
+import { useQuery } from '../../location.ts';
+import { isFound } from '../../state/client-text.ts';
+import { plural } from '../../state/numbers.ts';
+import { hashOf } from '../../state/route.ts';
+import { usePageState } from '../../store.ts';
 
 /** `isBrief`: only a few, and nothing at all if there are none. */
 export function Findings({ isBrief = false }: { readonly isBrief?: boolean }): JSX.Element | null {

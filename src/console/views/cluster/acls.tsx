@@ -1,13 +1,13 @@
 /** The access control lists, and what applies to clients that they do not mention. */
 import type { JSX } from 'preact';
-import type { AccessControl, Acl } from '../../../index.js';
-import { Listing } from '../../components/listing.js';
-import { Name } from '../../components/name.js';
-import { usePageOf } from '../../components/paging.js';
-import { usePolled } from '../../components/polling.js';
-import { SearchField } from '../../components/search.js';
-import { Facts } from '../../components/view.js';
-import { useQuery } from '../../location.js';
+import type { AccessControl, Acl } from '../../../index.ts';
+import { Listing } from '../../components/listing.tsx';
+import { Name } from '../../components/name.tsx';
+import { usePageOf } from '../../components/paging.ts';
+import { usePolled } from '../../components/polling.ts';
+import { SearchField } from '../../components/search.tsx';
+import { Facts } from '../../components/view.tsx';
+import { useQuery } from '../../location.ts';
 
 export function Acls(): JSX.Element {
   const find = (useQuery()['find'] ?? '').toLowerCase();

@@ -1,10 +1,10 @@
 /** Every thread of the cluster, with its busy share and its heap. */
 import type { JSX } from 'preact';
-import type { DashboardState } from '../../../service/live/dashboard-state.js';
-import type { ActorRow } from '../../../service/results/actors.js';
-import { FailureNote, Panel } from '../../components/panel.js';
-import { usePolled } from '../../components/polling.js';
-import { presentActors } from '../../state/present.js';
+import type { DashboardState } from '../../../service/live/dashboard-state.ts';
+import type { ActorRow } from '../../../service/results/actors.ts';
+import { FailureNote, Panel } from '../../components/panel.tsx';
+import { usePolled } from '../../components/polling.ts';
+import { presentActors } from '../../state/present.ts';
 
 const MEBIBYTE = 2 ** 20;
 

@@ -1,21 +1,21 @@
 /** The links through which brokers copy messages from each other, and how to cut, slow and heal them. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { BrokerLinkStatus } from '../../../index.js';
-import type { DashboardState } from '../../../service/live/dashboard-state.js';
-import { useAbilities } from '../../abilities.js';
-import { post } from '../../api.js';
-import { ActionButton } from '../../components/action-button.js';
-import { useAction, type Action } from '../../components/action.js';
-import { Dialog, DialogButton } from '../../components/dialog.js';
-import { NumberField } from '../../components/fields.js';
-import { Listing } from '../../components/listing.js';
-import { usePageOf } from '../../components/paging.js';
-import { Panel } from '../../components/panel.js';
-import { usePolled } from '../../components/polling.js';
-import { whole } from '../../state/numbers.js';
-import { presentBrokerLink } from '../../state/present.js';
-import { ActionNotes } from '../../components/action-notes.js';
+import type { BrokerLinkStatus } from '../../../index.ts';
+import type { DashboardState } from '../../../service/live/dashboard-state.ts';
+import { useAbilities } from '../../abilities.ts';
+import { post } from '../../api.ts';
+import { ActionButton } from '../../components/action-button.tsx';
+import { useAction, type Action } from '../../components/action.ts';
+import { Dialog, DialogButton } from '../../components/dialog.tsx';
+import { NumberField } from '../../components/fields.tsx';
+import { Listing } from '../../components/listing.tsx';
+import { usePageOf } from '../../components/paging.ts';
+import { Panel } from '../../components/panel.tsx';
+import { usePolled } from '../../components/polling.ts';
+import { whole } from '../../state/numbers.ts';
+import { presentBrokerLink } from '../../state/present.ts';
+import { ActionNotes } from '../../components/action-notes.tsx';
 
 export function BrokerLinks({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
   const action = useAction();

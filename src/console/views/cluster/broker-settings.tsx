@@ -1,15 +1,15 @@
 /** The settings of one broker as DescribeConfigs has them: each with the value in force, and where that comes from. */
 import type { JSX } from 'preact';
-import type { BrokerSetting } from '../../../index.js';
-import type { DashboardState } from '../../../service/live/dashboard-state.js';
-import { SelectField } from '../../components/fields.js';
-import { Listing } from '../../components/listing.js';
-import { Name } from '../../components/name.js';
-import { usePageOf } from '../../components/paging.js';
-import { usePolled } from '../../components/polling.js';
-import { search, SearchField } from '../../components/search.js';
-import { useQuery } from '../../location.js';
-import { inWords } from '../../state/setting-text.js';
+import type { BrokerSetting } from '../../../index.ts';
+import type { DashboardState } from '../../../service/live/dashboard-state.ts';
+import { SelectField } from '../../components/fields.tsx';
+import { Listing } from '../../components/listing.tsx';
+import { Name } from '../../components/name.tsx';
+import { usePageOf } from '../../components/paging.ts';
+import { usePolled } from '../../components/polling.ts';
+import { search, SearchField } from '../../components/search.tsx';
+import { useQuery } from '../../location.ts';
+import { inWords } from '../../state/setting-text.ts';
 
 const SOURCES: Readonly<Record<BrokerSetting['source'], string>> = {
   DYNAMIC_BROKER_CONFIG: 'set for this broker',

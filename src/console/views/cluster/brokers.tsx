@@ -1,22 +1,22 @@
 /** One row for each broker: its address, whether it runs, how many messages pass, and what can be done to it. */
 import type { JSX } from 'preact';
-import type { BrowsedBroker } from '../../../index.js';
-import type { DashboardBroker } from '../../../service/live/dashboard-state.js';
-import { useAbilities } from '../../abilities.js';
-import { post } from '../../api.js';
-import { useAction, type Action } from '../../components/action.js';
-import { ActionButton } from '../../components/action-button.js';
-import { Listing } from '../../components/listing.js';
-import { Name } from '../../components/name.js';
-import { useServedPage } from '../../components/paging.js';
-import { Panel } from '../../components/panel.js';
-import type { Column } from '../../components/table.js';
-import { brokerState } from '../../state/broker-text.js';
-import { compact, known } from '../../state/numbers.js';
-import { hashOf } from '../../state/route.js';
-import { usePageState } from '../../store.js';
-import { RegisterBroker } from './register-broker.js';
-import { ActionNotes } from '../../components/action-notes.js';
+import type { BrowsedBroker } from '../../../index.ts';
+import type { DashboardBroker } from '../../../service/live/dashboard-state.ts';
+import { useAbilities } from '../../abilities.ts';
+import { post } from '../../api.ts';
+import { useAction, type Action } from '../../components/action.ts';
+import { ActionButton } from '../../components/action-button.tsx';
+import { Listing } from '../../components/listing.tsx';
+import { Name } from '../../components/name.tsx';
+import { useServedPage } from '../../components/paging.ts';
+import { Panel } from '../../components/panel.tsx';
+import type { Column } from '../../components/table.tsx';
+import { brokerState } from '../../state/broker-text.ts';
+import { compact, known } from '../../state/numbers.ts';
+import { hashOf } from '../../state/route.ts';
+import { usePageState } from '../../store.ts';
+import { RegisterBroker } from './register-broker.tsx';
+import { ActionNotes } from '../../components/action-notes.tsx';
 
 /** `isBrief`: without the buttons, and with a link to the view that has them. */
 export function Brokers({ isBrief = false }: { readonly isBrief?: boolean }): JSX.Element {

@@ -1,9 +1,9 @@
 /** The last minute: the messages of Kafka clients, and the operations and latencies of the metadata. */
 import type { JSX } from 'preact';
-import type { DashboardClient, DashboardState } from '../../../service/live/dashboard-state.js';
-import { STEPS, type History, type Step } from '../../state/history.js';
-import { compact, duration, niceCeiling, plural } from '../../state/numbers.js';
-import { Panel } from '../../components/panel.js';
+import type { DashboardClient, DashboardState } from '../../../service/live/dashboard-state.ts';
+import { STEPS, type History, type Step } from '../../state/history.ts';
+import { compact, duration, niceCeiling, plural } from '../../state/numbers.ts';
+import { Panel } from '../../components/panel.tsx';
 
 interface Series {
   readonly name: string;

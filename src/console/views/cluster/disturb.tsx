@@ -1,10 +1,10 @@
 /** The dialog that starts a fault of requests. Unchanged, it refuses every write until the fault is ended. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { post } from '../../api.js';
-import { Dialog } from '../../components/dialog.js';
-import { NumberField, SelectField, TextField } from '../../components/fields.js';
-import { faultOf, FIRST_FORM, type FaultForm } from '../../state/fault-form.js';
+import { post } from '../../api.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { NumberField, SelectField, TextField } from '../../components/fields.tsx';
+import { faultOf, FIRST_FORM, type FaultForm } from '../../state/fault-form.ts';
 
 const EFFECTS = [
   ['error', 'Answer with an error'],

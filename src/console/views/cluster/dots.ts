@@ -2,10 +2,10 @@
  * Draws messages moving over the links of the ring, on a canvas. `traffic.ts` selects them from the counted ones. Their
  * order and kinds are real, but their speed is not to scale.
  */
-import { directionLine, placeNodes, pointOn, RING, type Line } from '../../state/ring.js';
-import type { PageState } from '../../state/page-state.js';
-import type { Shape } from '../../state/traffic.js';
-import { watch } from '../../store.js';
+import { directionLine, placeNodes, pointOn, RING, type Line } from '../../state/ring.ts';
+import type { PageState } from '../../state/page-state.ts';
+import type { Shape } from '../../state/traffic.ts';
+import { watch } from '../../store.ts';
 
 const TRAVEL_MS = 620;
 const MAX_DOTS = 600;

@@ -1,8 +1,8 @@
 /** The panel for a log in etcd, which has no ring to draw and nothing that can be killed. */
 import type { JSX } from 'preact';
-import type { EtcdStatus } from '../../../index.js';
-import { whole } from '../../state/numbers.js';
-import { Panel } from '../../components/panel.js';
+import type { EtcdStatus } from '../../../index.ts';
+import { whole } from '../../state/numbers.ts';
+import { Panel } from '../../components/panel.tsx';
 
 export function Engine({ engine }: { readonly engine: EtcdStatus }): JSX.Element {
   return (

@@ -1,9 +1,9 @@
 /** What the cluster remembers, and what has happened since this page was opened, the newest first. */
 import type { JSX } from 'preact';
 import { memo } from 'preact/compat';
-import type { EventLine } from '../../state/event-line.js';
-import { clock } from '../../state/numbers.js';
-import { Panel } from '../../components/panel.js';
+import type { EventLine } from '../../state/event-line.ts';
+import { clock } from '../../state/numbers.ts';
+import { Panel } from '../../components/panel.tsx';
 
 const MARKS = { plain: '·', good: '✓', bad: '!' } as const;
 

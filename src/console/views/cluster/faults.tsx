@@ -1,19 +1,19 @@
 /** All faults that are in force, each with the button that ends it. */
 import type { JSX } from 'preact';
 import { useEffect } from 'preact/hooks';
-import type { DashboardState } from '../../../service/live/dashboard-state.js';
-import { post, remove } from '../../api.js';
-import { ActionButton } from '../../components/action-button.js';
-import { useAction } from '../../components/action.js';
-import { DialogButton } from '../../components/dialog.js';
-import { Listing } from '../../components/listing.js';
-import { usePageOf } from '../../components/paging.js';
-import { Panel } from '../../components/panel.js';
-import { visibleName } from '../../state/message-text.js';
-import { known, whole } from '../../state/numbers.js';
-import { hashOf } from '../../state/route.js';
-import { Disturb } from './disturb.js';
-import { ActionNotes } from '../../components/action-notes.js';
+import type { DashboardState } from '../../../service/live/dashboard-state.ts';
+import { post, remove } from '../../api.ts';
+import { ActionButton } from '../../components/action-button.tsx';
+import { useAction } from '../../components/action.ts';
+import { DialogButton } from '../../components/dialog.tsx';
+import { Listing } from '../../components/listing.tsx';
+import { usePageOf } from '../../components/paging.ts';
+import { Panel } from '../../components/panel.tsx';
+import { visibleName } from '../../state/message-text.ts';
+import { known, whole } from '../../state/numbers.ts';
+import { hashOf } from '../../state/route.ts';
+import { Disturb } from './disturb.tsx';
+import { ActionNotes } from '../../components/action-notes.tsx';
 
 const VERBS = { end: 'End', heal: 'Heal', restart: 'Restart', resume: 'Resume' } as const;
 

@@ -1,7 +1,7 @@
 /** A network partition: which node is in which group, and what that cuts. By keyboard here, by pointer in the ring. */
 import type { JSX } from 'preact';
-import { post } from '../../api.js';
-import type { DashboardState } from '../../../service/live/dashboard-state.js';
+import { post } from '../../api.ts';
+import type { DashboardState } from '../../../service/live/dashboard-state.ts';
 import {
   assign,
   cutsOf,
@@ -11,11 +11,11 @@ import {
   groupOf,
   oneGroup,
   type Groups,
-} from '../../state/groups.js';
-import { ActionButton } from '../../components/action-button.js';
-import type { Action } from '../../components/action.js';
-import { Panel } from '../../components/panel.js';
-import { ActionNotes } from '../../components/action-notes.js';
+} from '../../state/groups.ts';
+import { ActionButton } from '../../components/action-button.tsx';
+import type { Action } from '../../components/action.ts';
+import { Panel } from '../../components/panel.tsx';
+import { ActionNotes } from '../../components/action-notes.tsx';
 
 interface GroupEditorProps {
   readonly dashboard: DashboardState;

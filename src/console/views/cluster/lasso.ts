@@ -1,8 +1,8 @@
 /** A line that the user draws around nodes. The nodes inside it form the next free group. */
 import type { SVGAttributes, TargetedPointerEvent } from 'preact';
 import { useState } from 'preact/hooks';
-import { assign, nextGroup, type Groups } from '../../state/groups.js';
-import { isInside, RING, type Point } from '../../state/ring.js';
+import { assign, nextGroup, type Groups } from '../../state/groups.ts';
+import { isInside, RING, type Point } from '../../state/ring.ts';
 
 interface LassoOptions {
   readonly places: ReadonlyMap<number, Point>;

@@ -1,6 +1,6 @@
 /** What the drawn messages stand for. */
 import type { JSX } from 'preact';
-import type { Shape } from '../../state/traffic.js';
+import type { Shape } from '../../state/traffic.ts';
 
 const SHAPES: readonly (readonly [shape: Shape, text: string, path: string])[] = [
   ['append', 'append', 'M2 6a4 4 0 1 0 8 0a4 4 0 1 0-8 0'],

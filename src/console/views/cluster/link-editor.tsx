@@ -1,17 +1,17 @@
 /** One direction of a link: what passes, and the faults that it is given. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { post } from '../../api.js';
-import type { DashboardState } from '../../../service/live/dashboard-state.js';
-import { compact, plural, whole } from '../../state/numbers.js';
-import type { DirectionTraffic } from '../../state/traffic.js';
-import { useAction } from '../../components/action.js';
-import { NumberField } from '../../components/fields.js';
-import type { Selection } from '../../state/link-text.js';
-import type { DirectionReport } from '../../../index.js';
-import { ActionButton } from '../../components/action-button.js';
-import { faultsWith, formForBoth, formOf, type LinkForm } from '../../state/link-form.js';
-import { ActionNotes } from '../../components/action-notes.js';
+import { post } from '../../api.ts';
+import type { DashboardState } from '../../../service/live/dashboard-state.ts';
+import { compact, plural, whole } from '../../state/numbers.ts';
+import type { DirectionTraffic } from '../../state/traffic.ts';
+import { useAction } from '../../components/action.ts';
+import { NumberField } from '../../components/fields.tsx';
+import type { Selection } from '../../state/link-text.ts';
+import type { DirectionReport } from '../../../index.ts';
+import { ActionButton } from '../../components/action-button.tsx';
+import { faultsWith, formForBoth, formOf, type LinkForm } from '../../state/link-form.ts';
+import { ActionNotes } from '../../components/action-notes.tsx';
 
 interface LinkEditorProps {
   readonly selection: Selection;

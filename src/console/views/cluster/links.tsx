@@ -2,17 +2,17 @@
  * Every direction of every link as a table of senders and receivers, and what can be done to the one that is picked.
  */
 import type { JSX } from 'preact';
-import { post } from '../../api.js';
-import type { DashboardState } from '../../../service/live/dashboard-state.js';
-import { faultText } from '../../../cluster/faults/link-fault-text.js';
-import { conditionsOf, isFaulty, type Selection } from '../../state/link-text.js';
-import { compact } from '../../state/numbers.js';
-import { directionKey, type DirectionTraffic } from '../../state/traffic.js';
-import { useAction } from '../../components/action.js';
-import { LinkEditor } from './link-editor.js';
-import { Panel } from '../../components/panel.js';
-import { ActionButton } from '../../components/action-button.js';
-import { ActionNotes } from '../../components/action-notes.js';
+import { post } from '../../api.ts';
+import type { DashboardState } from '../../../service/live/dashboard-state.ts';
+import { faultText } from '../../../cluster/faults/link-fault-text.ts';
+import { conditionsOf, isFaulty, type Selection } from '../../state/link-text.ts';
+import { compact } from '../../state/numbers.ts';
+import { directionKey, type DirectionTraffic } from '../../state/traffic.ts';
+import { useAction } from '../../components/action.ts';
+import { LinkEditor } from './link-editor.tsx';
+import { Panel } from '../../components/panel.tsx';
+import { ActionButton } from '../../components/action-button.tsx';
+import { ActionNotes } from '../../components/action-notes.tsx';
 
 interface LinksProps {
   readonly dashboard: DashboardState;

@@ -1,14 +1,14 @@
 /** The same part of every node's log side by side. The nodes are asked only while this is open. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { LogEntry } from '../../../index.js';
-import { termTone } from '../../state/node-text.js';
-import { whole } from '../../state/numbers.js';
-import { searchOf } from '../../state/route.js';
-import { usePageState } from '../../store.js';
-import { Name } from '../../components/name.js';
-import { FailureNote } from '../../components/panel.js';
-import { usePolled } from '../../components/polling.js';
+import type { LogEntry } from '../../../index.ts';
+import { termTone } from '../../state/node-text.ts';
+import { whole } from '../../state/numbers.ts';
+import { searchOf } from '../../state/route.ts';
+import { usePageState } from '../../store.ts';
+import { Name } from '../../components/name.tsx';
+import { FailureNote } from '../../components/panel.tsx';
+import { usePolled } from '../../components/polling.ts';
 
 interface NodeLog {
   readonly node: number;

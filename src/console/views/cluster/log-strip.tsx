@@ -1,8 +1,8 @@
 /** Where one node stands in the log, on the scale that all nodes share: appended, committed, applied, in a snapshot. */
 import type { JSX } from 'preact';
-import type { DashboardNode } from '../../../service/live/dashboard-state.js';
-import { shareOf, type LogWindow } from '../../state/log-window.js';
-import { whole } from '../../state/numbers.js';
+import type { DashboardNode } from '../../../service/live/dashboard-state.ts';
+import { shareOf, type LogWindow } from '../../state/log-window.ts';
+import { whole } from '../../state/numbers.ts';
 
 interface LogStripProps {
   readonly node: DashboardNode;

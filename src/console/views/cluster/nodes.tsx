@@ -1,21 +1,21 @@
 /** One row per Raft node: its role, its position in the log, and its actions. */
 import type { JSX, RefObject } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { post, remove } from '../../api.js';
-import type { DashboardNode, DashboardState } from '../../../service/live/dashboard-state.js';
-import { logWindow, type LogWindow } from '../../state/log-window.js';
-import { leavesNoMajority, roleText, termTone, transferNote } from '../../state/node-text.js';
-import { whole } from '../../state/numbers.js';
-import { ActionButton } from '../../components/action-button.js';
-import { ConfirmedButton } from '../../components/confirmed-button.js';
-import { useAction, type Action } from '../../components/action.js';
-import { LogEntries } from './log-entries.js';
-import { LogStrip } from './log-strip.js';
-import { Panel } from '../../components/panel.js';
-import { Dialog, DialogButton } from '../../components/dialog.js';
-import { SelectField } from '../../components/fields.js';
-import { regionsToJoin } from '../../state/regions.js';
-import { ActionNotes } from '../../components/action-notes.js';
+import { post, remove } from '../../api.ts';
+import type { DashboardNode, DashboardState } from '../../../service/live/dashboard-state.ts';
+import { logWindow, type LogWindow } from '../../state/log-window.ts';
+import { leavesNoMajority, roleText, termTone, transferNote } from '../../state/node-text.ts';
+import { whole } from '../../state/numbers.ts';
+import { ActionButton } from '../../components/action-button.tsx';
+import { ConfirmedButton } from '../../components/confirmed-button.tsx';
+import { useAction, type Action } from '../../components/action.ts';
+import { LogEntries } from './log-entries.tsx';
+import { LogStrip } from './log-strip.tsx';
+import { Panel } from '../../components/panel.tsx';
+import { Dialog, DialogButton } from '../../components/dialog.tsx';
+import { SelectField } from '../../components/fields.tsx';
+import { regionsToJoin } from '../../state/regions.ts';
+import { ActionNotes } from '../../components/action-notes.tsx';
 
 const MAJORITY = 'a majority of the nodes to commit the change';
 

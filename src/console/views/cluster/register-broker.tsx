@@ -1,9 +1,9 @@
 /** The button and the dialog that add a broker to the metadata, without starting it. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { post } from '../../api.js';
-import { Dialog, DialogButton } from '../../components/dialog.js';
-import { NumberField, TextField } from '../../components/fields.js';
+import { post } from '../../api.ts';
+import { Dialog, DialogButton } from '../../components/dialog.tsx';
+import { NumberField, TextField } from '../../components/fields.tsx';
 
 export function RegisterBroker(): JSX.Element {
   return <DialogButton text="Register a broker" dialog={(onClose) => <NewBroker onClose={onClose} />} />;

@@ -4,18 +4,18 @@
  */
 import type { JSX } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import type { DirectionReport } from '../../../index.js';
-import type { DashboardLink, DashboardNode, DashboardState } from '../../../service/live/dashboard-state.js';
-import { groupOf, isSplit, type Groups } from '../../state/groups.js';
-import { roleText, termTone } from '../../state/node-text.js';
-import { directionLine, placeNodes, pointOn, RING, rolePlace, type Line, type Point } from '../../state/ring.js';
-import { placeLabels } from '../../state/link-labels.js';
-import { isFaulty, linkLabel, type Selection } from '../../state/link-text.js';
-import { regionsOf } from '../../state/regions.js';
-import { drawMessages } from './dots.js';
-import { useLasso } from './lasso.js';
-import { Legend } from './legend.js';
-import { Panel } from '../../components/panel.js';
+import type { DirectionReport } from '../../../index.ts';
+import type { DashboardLink, DashboardNode, DashboardState } from '../../../service/live/dashboard-state.ts';
+import { groupOf, isSplit, type Groups } from '../../state/groups.ts';
+import { roleText, termTone } from '../../state/node-text.ts';
+import { directionLine, placeNodes, pointOn, RING, rolePlace, type Line, type Point } from '../../state/ring.ts';
+import { placeLabels } from '../../state/link-labels.ts';
+import { isFaulty, linkLabel, type Selection } from '../../state/link-text.ts';
+import { regionsOf } from '../../state/regions.ts';
+import { drawMessages } from './dots.ts';
+import { useLasso } from './lasso.ts';
+import { Legend } from './legend.tsx';
+import { Panel } from '../../components/panel.tsx';
 
 interface RingProps {
   readonly dashboard: DashboardState;

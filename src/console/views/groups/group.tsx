@@ -1,22 +1,22 @@
 /** The view of one consumer group: its offsets and lag, its members, and its rebalances. */
 import type { JSX } from 'preact';
-import type { DecodedMember, GroupDescription, GroupPartition } from '../../../index.js';
-import { useAbilities } from '../../abilities.js';
-import { pathOf, remove } from '../../api.js';
-import { ConfirmedButton } from '../../components/confirmed-button.js';
-import { DialogButton } from '../../components/dialog.js';
-import { Listing } from '../../components/listing.js';
-import { Name } from '../../components/name.js';
-import { usePageOf } from '../../components/paging.js';
-import { FailureNote, Panel } from '../../components/panel.js';
-import { usePolled } from '../../components/polling.js';
-import { ViewHead } from '../../components/view.js';
-import { prepareToGo } from '../../location.js';
-import { known, whole } from '../../state/numbers.js';
-import { GroupState, Lag } from './groups.js';
-import { Rebalances } from './rebalances.js';
-import { ResetOffsets } from './reset-offsets.js';
-import type { DeletedLag } from '../../../service/results/deleted-lag.js';
+import type { DecodedMember, GroupDescription, GroupPartition } from '../../../index.ts';
+import { useAbilities } from '../../abilities.ts';
+import { pathOf, remove } from '../../api.ts';
+import { ConfirmedButton } from '../../components/confirmed-button.tsx';
+import { DialogButton } from '../../components/dialog.tsx';
+import { Listing } from '../../components/listing.tsx';
+import { Name } from '../../components/name.tsx';
+import { usePageOf } from '../../components/paging.ts';
+import { FailureNote, Panel } from '../../components/panel.tsx';
+import { usePolled } from '../../components/polling.ts';
+import { ViewHead } from '../../components/view.tsx';
+import { prepareToGo } from '../../location.ts';
+import { known, whole } from '../../state/numbers.ts';
+import { GroupState, Lag } from './groups.tsx';
+import { Rebalances } from './rebalances.tsx';
+import { ResetOffsets } from './reset-offsets.tsx';
+import type { DeletedLag } from '../../../service/results/deleted-lag.ts';
 
 interface ServedGroup extends DeletedLag {
   readonly group: Omit<GroupDescription, 'members'> & { readonly members: readonly DecodedMember[] };

@@ -1,13 +1,13 @@
 /** The list of consumer groups with their lag. */
 import type { JSX } from 'preact';
-import type { GroupRow } from '../../../service/routes/browse-routes.js';
-import { Listing } from '../../components/listing.js';
-import { Name } from '../../components/name.js';
-import { useServedPage, type Paged } from '../../components/paging.js';
-import { SearchField } from '../../components/search.js';
-import { ViewHead } from '../../components/view.js';
-import { useQuery } from '../../location.js';
-import { known, plural, whole } from '../../state/numbers.js';
+import type { GroupRow } from '../../../service/routes/browse-routes.ts';
+import { Listing } from '../../components/listing.tsx';
+import { Name } from '../../components/name.tsx';
+import { useServedPage, type Paged } from '../../components/paging.ts';
+import { SearchField } from '../../components/search.tsx';
+import { ViewHead } from '../../components/view.tsx';
+import { useQuery } from '../../location.ts';
+import { known, plural, whole } from '../../state/numbers.ts';
 
 const NO_GROUPS = 'There are no groups yet. One appears when a consumer joins it or commits an offset.';
 const WAITING = 'Messages in partitions in which the group has committed no offset';

@@ -1,12 +1,12 @@
 /** The recent rebalances of a group, and why each happened. */
 import type { JSX } from 'preact';
-import type { Rebalance } from '../../../index.js';
-import { pathOf } from '../../api.js';
-import { Listing } from '../../components/listing.js';
-import { usePageOf } from '../../components/paging.js';
-import { Panel } from '../../components/panel.js';
-import { usePolled } from '../../components/polling.js';
-import { duration, known, moment } from '../../state/numbers.js';
+import type { Rebalance } from '../../../index.ts';
+import { pathOf } from '../../api.ts';
+import { Listing } from '../../components/listing.tsx';
+import { usePageOf } from '../../components/paging.ts';
+import { Panel } from '../../components/panel.tsx';
+import { usePolled } from '../../components/polling.ts';
+import { duration, known, moment } from '../../state/numbers.ts';
 
 export function Rebalances({ groupId }: { readonly groupId: string }): JSX.Element {
   const { value, failure } = usePolled<Rebalance[]>(`${pathOf('groups', groupId)}/rebalances`);

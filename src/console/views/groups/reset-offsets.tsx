@@ -1,17 +1,17 @@
 /** The dialog that moves the offsets of a group. It shows where they would go before anything is changed. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { BrowsePage, MovedOffset } from '../../../index.js';
-import { pathOf, post } from '../../api.js';
-import { Dialog } from '../../components/dialog.js';
-import { NumberField, SelectField, TextField } from '../../components/fields.js';
-import { Name } from '../../components/name.js';
-import { FailureNote } from '../../components/panel.js';
-import { usePolled } from '../../components/polling.js';
-import { Table } from '../../components/table.js';
-import { known, plural, whole } from '../../state/numbers.js';
-import { FIRST_RESET, resetOf, TARGETS, type ResetForm } from '../../state/offset-reset.js';
-import { searchOf } from '../../state/route.js';
+import type { BrowsePage, MovedOffset } from '../../../index.ts';
+import { pathOf, post } from '../../api.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { NumberField, SelectField, TextField } from '../../components/fields.tsx';
+import { Name } from '../../components/name.tsx';
+import { FailureNote } from '../../components/panel.tsx';
+import { usePolled } from '../../components/polling.ts';
+import { Table } from '../../components/table.tsx';
+import { known, plural, whole } from '../../state/numbers.ts';
+import { FIRST_RESET, resetOf, TARGETS, type ResetForm } from '../../state/offset-reset.ts';
+import { searchOf } from '../../state/route.ts';
 
 const PREVIEW_ROWS = 200;
 /** The longest page that the service sends. */

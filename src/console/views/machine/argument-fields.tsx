@@ -8,9 +8,9 @@ import {
   listRespelledNumbers,
   readArguments,
   type DeclaredArgument,
-} from '../../../base/text/call-arguments.js';
-import { ApiFailure } from '../../api.js';
-import { TextField } from '../../components/fields.js';
+} from '../../../base/text/call-arguments.ts';
+import { ApiFailure } from '../../api.ts';
+import { TextField } from '../../components/fields.tsx';
 
 /** What was typed, by the argument's name. Null is the field with lines. */
 export type ArgumentTexts = ReadonlyMap<string | null, string>;

@@ -1,19 +1,19 @@
 /** The form that runs a command or a query, and shows its result. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { CallList } from '../../../service/routes/machine-calls.js';
-import { declaredFor } from '../../../base/text/call-arguments.js';
-import { useAbilities } from '../../abilities.js';
-import { pathOf, read } from '../../api.js';
-import { useAction } from '../../components/action.js';
-import { SelectField, TextField } from '../../components/fields.js';
-import { FailureNote, Panel } from '../../components/panel.js';
-import { usePolled } from '../../components/polling.js';
-import { ArgumentFields, argumentsIn, type ArgumentTexts } from './argument-fields.js';
-import { findAnyOpenCommand, findOpenRequestId, sendCommand } from './open-commands.js';
-import { preview } from '../../state/message-text.js';
-import { ActionNotes } from '../../components/action-notes.js';
-import { usePageState } from '../../store.js';
+import type { CallList } from '../../../service/routes/machine-calls.ts';
+import { declaredFor } from '../../../base/text/call-arguments.ts';
+import { useAbilities } from '../../abilities.ts';
+import { pathOf, read } from '../../api.ts';
+import { useAction } from '../../components/action.ts';
+import { SelectField, TextField } from '../../components/fields.tsx';
+import { FailureNote, Panel } from '../../components/panel.tsx';
+import { usePolled } from '../../components/polling.ts';
+import { ArgumentFields, argumentsIn, type ArgumentTexts } from './argument-fields.tsx';
+import { findAnyOpenCommand, findOpenRequestId, sendCommand } from './open-commands.ts';
+import { preview } from '../../state/message-text.ts';
+import { ActionNotes } from '../../components/action-notes.tsx';
+import { usePageState } from '../../store.ts';
 
 /** A longer text would freeze the page. */
 const MAX_RESULT_LENGTH = 100_000;

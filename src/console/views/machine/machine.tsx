@@ -1,11 +1,11 @@
 /** The view of a user's definition: a form for its calls, the latest calls in the log, and its state. */
 import type { JSX } from 'preact';
-import { Panel } from '../../components/panel.js';
-import { ViewHead } from '../../components/view.js';
-import { usePageState } from '../../store.js';
-import { EntryTable } from '../cluster/log-entries.js';
-import { CallForm } from './call-form.js';
-import { StatePanel } from './state-tree.js';
+import { Panel } from '../../components/panel.tsx';
+import { ViewHead } from '../../components/view.tsx';
+import { usePageState } from '../../store.ts';
+import { EntryTable } from '../cluster/log-entries.tsx';
+import { CallForm } from './call-form.tsx';
+import { StatePanel } from './state-tree.tsx';
 
 export function MachineView(): JSX.Element | null {
   const { dashboard } = usePageState();

@@ -2,7 +2,7 @@
  * The commands whose outcome is unknown. The browser's tab keeps each with its request id and its fields, so that it
  * outlives a reload.
  */
-import { asFailure } from '../../api.js';
+import { asFailure } from '../../api.ts';
 
 export interface OpenCommand {
   readonly requestId: string;

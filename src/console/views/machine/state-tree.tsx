@@ -2,15 +2,15 @@
 import type { JSX } from 'preact';
 import { memo } from 'preact/compat';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { DashboardState } from '../../../service/live/dashboard-state.js';
-import type { StatePage, StateRow, Step } from '../../../definitions/state-pages.js';
-import { SelectField } from '../../components/fields.js';
-import { FailureNote, Panel } from '../../components/panel.js';
-import { usePolled, type Polled } from '../../components/polling.js';
-import { useSlashKey } from '../../components/search.js';
-import { hasDiverged, nodeToRead } from '../../state/node-text.js';
-import { whole } from '../../state/numbers.js';
-import { searchOf } from '../../state/route.js';
+import type { DashboardState } from '../../../service/live/dashboard-state.ts';
+import type { StatePage, StateRow, Step } from '../../../definitions/state-pages.ts';
+import { SelectField } from '../../components/fields.tsx';
+import { FailureNote, Panel } from '../../components/panel.tsx';
+import { usePolled, type Polled } from '../../components/polling.ts';
+import { useSlashKey } from '../../components/search.tsx';
+import { hasDiverged, nodeToRead } from '../../state/node-text.ts';
+import { whole } from '../../state/numbers.ts';
+import { searchOf } from '../../state/route.ts';
 
 const ROWS = 20;
 /** So many fields of the state are open at first, if they are collections. */

@@ -1,15 +1,15 @@
 /** What has changed between two versions of a subject, always from the older to the newer one. */
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import type { SchemaVersion, ServedSubject } from '../../../service/routes/schema-routes.js';
-import { pathOf } from '../../api.js';
-import { FailureNote } from '../../components/panel.js';
-import { usePolled } from '../../components/polling.js';
-import { compareLines, folded } from '../../state/line-difference.js';
-import { visible } from '../../state/message-text.js';
-import { plural } from '../../state/numbers.js';
-import { searchOf } from '../../state/route.js';
-import { schemaText } from '../../state/schema-text.js';
+import type { SchemaVersion, ServedSubject } from '../../../service/routes/schema-routes.ts';
+import { pathOf } from '../../api.ts';
+import { FailureNote } from '../../components/panel.tsx';
+import { usePolled } from '../../components/polling.ts';
+import { compareLines, folded } from '../../state/line-difference.ts';
+import { visible } from '../../state/message-text.ts';
+import { plural } from '../../state/numbers.ts';
+import { searchOf } from '../../state/route.ts';
+import { schemaText } from '../../state/schema-text.ts';
 
 const TAGS = { '+': 'ins', '-': 'del', ' ': 'span', '…': 'span' } as const;
 

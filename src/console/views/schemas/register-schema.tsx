@@ -1,12 +1,12 @@
 /** The button and the dialog that register a schema, under any subject or as the next version of one. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { RegisteredSchema, SchemaVersion } from '../../../service/routes/schema-routes.js';
-import { pathOf, read } from '../../api.js';
-import { Dialog, DialogButton } from '../../components/dialog.js';
-import { SelectField, TextField } from '../../components/fields.js';
-import { prepareToGo } from '../../location.js';
-import { FORMATS, schemaText } from '../../state/schema-text.js';
+import type { RegisteredSchema, SchemaVersion } from '../../../service/routes/schema-routes.ts';
+import { pathOf, read } from '../../api.ts';
+import { Dialog, DialogButton } from '../../components/dialog.tsx';
+import { SelectField, TextField } from '../../components/fields.tsx';
+import { prepareToGo } from '../../location.ts';
+import { FORMATS, schemaText } from '../../state/schema-text.ts';
 
 interface RegisterProps {
   /** The version that the form begins with. */

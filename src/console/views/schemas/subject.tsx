@@ -1,21 +1,21 @@
 /** The view of one subject: its settings, its versions, and one of them with its references, or what it has changed. */
 import type { JSX } from 'preact';
-import type { SchemaVersion, ServedSubject } from '../../../service/routes/schema-routes.js';
-import { useAbilities } from '../../abilities.js';
-import { pathOf } from '../../api.js';
-import { CopyButton } from '../../components/copy-button.js';
-import { SelectField } from '../../components/fields.js';
-import { Name } from '../../components/name.js';
-import { FailureNote, Panel } from '../../components/panel.js';
-import { usePolled } from '../../components/polling.js';
-import { Table } from '../../components/table.js';
-import { ViewHead } from '../../components/view.js';
-import { go, useQuery, withQuery } from '../../location.js';
-import { whole } from '../../state/numbers.js';
-import { searchOf } from '../../state/route.js';
-import { formatName, inContextOf, schemaText } from '../../state/schema-text.js';
-import { Difference } from './difference.js';
-import { RegisterSchema } from './register-schema.js';
+import type { SchemaVersion, ServedSubject } from '../../../service/routes/schema-routes.ts';
+import { useAbilities } from '../../abilities.ts';
+import { pathOf } from '../../api.ts';
+import { CopyButton } from '../../components/copy-button.tsx';
+import { SelectField } from '../../components/fields.tsx';
+import { Name } from '../../components/name.tsx';
+import { FailureNote, Panel } from '../../components/panel.tsx';
+import { usePolled } from '../../components/polling.ts';
+import { Table } from '../../components/table.tsx';
+import { ViewHead } from '../../components/view.tsx';
+import { go, useQuery, withQuery } from '../../location.ts';
+import { whole } from '../../state/numbers.ts';
+import { searchOf } from '../../state/route.ts';
+import { formatName, inContextOf, schemaText } from '../../state/schema-text.ts';
+import { Difference } from './difference.tsx';
+import { RegisterSchema } from './register-schema.tsx';
 
 const PARENT = ['Schemas', { view: 'schemas' }] as const;
 

@@ -1,16 +1,16 @@
 /** The list of the schema registry's subjects. */
 import type { JSX } from 'preact';
-import type { SubjectRow } from '../../../service/routes/schema-routes.js';
-import { useAbilities } from '../../abilities.js';
-import { Listing } from '../../components/listing.js';
-import { Name } from '../../components/name.js';
-import { useServedPage } from '../../components/paging.js';
-import { SearchField } from '../../components/search.js';
-import { ViewHead } from '../../components/view.js';
-import { useQuery } from '../../location.js';
-import { plural } from '../../state/numbers.js';
-import { formatName } from '../../state/schema-text.js';
-import { RegisterSchema } from './register-schema.js';
+import type { SubjectRow } from '../../../service/routes/schema-routes.ts';
+import { useAbilities } from '../../abilities.ts';
+import { Listing } from '../../components/listing.tsx';
+import { Name } from '../../components/name.tsx';
+import { useServedPage } from '../../components/paging.ts';
+import { SearchField } from '../../components/search.tsx';
+import { ViewHead } from '../../components/view.tsx';
+import { useQuery } from '../../location.ts';
+import { plural } from '../../state/numbers.ts';
+import { formatName } from '../../state/schema-text.ts';
+import { RegisterSchema } from './register-schema.tsx';
 
 const NO_SUBJECTS =
   'There are no subjects yet. A producer registers one with its first message, and conclave up --schemas loads a folder.';

@@ -1,10 +1,10 @@
 /** Finds the messages that are written while a list is followed, whatever their timestamps. */
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import type { PartitionOffsets } from '../../../index.js';
-import type { ServedMessage } from '../../../service/results/served-messages.js';
-import { read, type WithHeaders } from '../../api.js';
-import { inOrder, withArrivals, withoutDeleted } from '../../state/message-order.js';
-import type { MessageQuery } from '../../state/message-query.js';
+import type { PartitionOffsets } from '../../../index.ts';
+import type { ServedMessage } from '../../../service/results/served-messages.ts';
+import { read, type WithHeaders } from '../../api.ts';
+import { inOrder, withArrivals, withoutDeleted } from '../../state/message-order.ts';
+import type { MessageQuery } from '../../state/message-query.ts';
 
 /** Keeps the URL short. Further partitions are read after the next response. */
 const PARTITIONS_AT_ONCE = 200;

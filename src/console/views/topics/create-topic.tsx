@@ -1,14 +1,14 @@
 /** The button and the dialog for a new topic. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { TopicDefaults } from '../../../index.js';
-import { useAbilities } from '../../abilities.js';
-import { post, read } from '../../api.js';
-import { Dialog, DialogButton } from '../../components/dialog.js';
-import { Checkbox, NumberField, TextField } from '../../components/fields.js';
-import { usePolled } from '../../components/polling.js';
-import { prepareToGo } from '../../location.js';
-import { usePageState } from '../../store.js';
+import type { TopicDefaults } from '../../../index.ts';
+import { useAbilities } from '../../abilities.ts';
+import { post, read } from '../../api.ts';
+import { Dialog, DialogButton } from '../../components/dialog.tsx';
+import { Checkbox, NumberField, TextField } from '../../components/fields.tsx';
+import { usePolled } from '../../components/polling.ts';
+import { prepareToGo } from '../../location.ts';
+import { usePageState } from '../../store.ts';
 
 /** The default unless the user has set another on the brokers. */
 const DEFAULT_PARTITIONS = 3;

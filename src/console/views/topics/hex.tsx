@@ -1,6 +1,6 @@
 /** Shows binary data as hex. It is labelled as bytes, since a string may look the same. */
 import type { JSX } from 'preact';
-import { hexOf } from '../../state/message-text.js';
+import { hexOf } from '../../state/message-text.ts';
 
 interface HexProps {
   readonly base64: string;

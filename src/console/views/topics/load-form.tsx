@@ -1,12 +1,12 @@
 /** Writes messages to a topic at a chosen rate, until it is stopped or its form is closed. */
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { asFailure, pathOf, read, type ApiFailure } from '../../api.js';
-import { MAX_PER_SECOND, MAX_SIZE, nextBatch, NOTHING_SENT } from '../../state/load.js';
-import { whole } from '../../state/numbers.js';
-import { NumberField } from '../../components/fields.js';
-import { FailureNote } from '../../components/panel.js';
-import { useTopicSubjects } from './topic-subjects.js';
+import { asFailure, pathOf, read, type ApiFailure } from '../../api.ts';
+import { MAX_PER_SECOND, MAX_SIZE, nextBatch, NOTHING_SENT } from '../../state/load.ts';
+import { whole } from '../../state/numbers.ts';
+import { NumberField } from '../../components/fields.tsx';
+import { FailureNote } from '../../components/panel.tsx';
+import { useTopicSubjects } from './topic-subjects.ts';
 
 const EVERY_MS = 100;
 /** With a small `max.message.bytes`, one request becomes hundreds of batches. */

@@ -1,22 +1,22 @@
 /** Lists the messages that the search finds, and shows one completely below its row. */
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { describeHeldBack } from '../../../base/text/held-back.js';
-import type { PartitionOffsets } from '../../../index.js';
-import type { ServedMessage } from '../../../service/results/served-messages.js';
-import { pathOf, type WithHeaders } from '../../api.js';
-import { FailureNote } from '../../components/panel.js';
-import { usePolled } from '../../components/polling.js';
-import { Table, type Column } from '../../components/table.js';
-import { changeQuery, go, useQuery, withQuery } from '../../location.js';
-import { listEndOf, MAX_COUNT, messageQuery, type ListEnd, type MessageQuery } from '../../state/message-query.js';
-import { keyOf, lacksSchema, preview, valueOf, type Expected, type Field } from '../../state/message-text.js';
-import { moment, plural, whole } from '../../state/numbers.js';
-import { Hex } from './hex.js';
-import { MessageView } from './message-view.js';
-import { useTopicSubjects, type TopicSubjects } from './topic-subjects.js';
-import { inOrder, placeOf, withArrivals } from '../../state/message-order.js';
-import { useArrivals } from './arrivals.js';
+import { describeHeldBack } from '../../../base/text/held-back.ts';
+import type { PartitionOffsets } from '../../../index.ts';
+import type { ServedMessage } from '../../../service/results/served-messages.ts';
+import { pathOf, type WithHeaders } from '../../api.ts';
+import { FailureNote } from '../../components/panel.tsx';
+import { usePolled } from '../../components/polling.ts';
+import { Table, type Column } from '../../components/table.tsx';
+import { changeQuery, go, useQuery, withQuery } from '../../location.ts';
+import { listEndOf, MAX_COUNT, messageQuery, type ListEnd, type MessageQuery } from '../../state/message-query.ts';
+import { keyOf, lacksSchema, preview, valueOf, type Expected, type Field } from '../../state/message-text.ts';
+import { moment, plural, whole } from '../../state/numbers.ts';
+import { Hex } from './hex.tsx';
+import { MessageView } from './message-view.tsx';
+import { useTopicSubjects, type TopicSubjects } from './topic-subjects.ts';
+import { inOrder, placeOf, withArrivals } from '../../state/message-order.ts';
+import { useArrivals } from './arrivals.ts';
 
 const PREVIEW_LENGTH = 300;
 /** The bytes shown in a preview. Hex wraps instead of being cut off at the edge of its cell. */

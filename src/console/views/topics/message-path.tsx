@@ -1,7 +1,7 @@
 /** Draws the path of a message that was just written: to the leader, and from there to each follower. */
 import type { JSX } from 'preact';
-import type { CopiedMessage } from '../../../index.js';
-import { duration } from '../../state/numbers.js';
+import type { CopiedMessage } from '../../../index.ts';
+import { duration } from '../../state/numbers.ts';
 
 const ROW = 38;
 const WIDTH = 400;

@@ -1,9 +1,9 @@
 /** Chooses which messages of a topic are listed. Each change takes effect at once, and is kept in the URL. */
 import type { ComponentChildren, JSX } from 'preact';
-import { Checkbox, NumberField, SelectField, TextField } from '../../components/fields.js';
-import { search, SearchField, useQueryParameter } from '../../components/search.js';
-import { changeQuery, useQuery } from '../../location.js';
-import { STARTS } from '../../state/message-query.js';
+import { Checkbox, NumberField, SelectField, TextField } from '../../components/fields.tsx';
+import { search, SearchField, useQueryParameter } from '../../components/search.tsx';
+import { changeQuery, useQuery } from '../../location.ts';
+import { STARTS } from '../../state/message-query.ts';
 
 /** `children`: buttons at the end of the first line. */
 export function MessageSearch({ children }: { readonly children: ComponentChildren }): JSX.Element {

@@ -1,11 +1,11 @@
 /** One message with its key and headers. The value is shown decoded, as text, as indented JSON, or as bytes. */
 import { Fragment, type JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { ServedMessage } from '../../../service/results/served-messages.js';
-import { CopyButton } from '../../components/copy-button.js';
-import { FailureNote } from '../../components/panel.js';
-import { usePolled } from '../../components/polling.js';
-import { changeQuery } from '../../location.js';
+import type { ServedMessage } from '../../../service/results/served-messages.ts';
+import { CopyButton } from '../../components/copy-button.tsx';
+import { FailureNote } from '../../components/panel.tsx';
+import { usePolled } from '../../components/polling.ts';
+import { changeQuery } from '../../location.ts';
 import {
   headersOf,
   keyOf,
@@ -16,11 +16,11 @@ import {
   lacksSchema,
   type Expected,
   type Form,
-} from '../../state/message-text.js';
-import { plural, timeInFull, whole } from '../../state/numbers.js';
-import { searchOf } from '../../state/route.js';
-import { formatName } from '../../state/schema-text.js';
-import { Hex } from './hex.js';
+} from '../../state/message-text.ts';
+import { plural, timeInFull, whole } from '../../state/numbers.ts';
+import { searchOf } from '../../state/route.ts';
+import { formatName } from '../../state/schema-text.ts';
+import { Hex } from './hex.tsx';
 
 /** The characters shown at first, since a browser takes long to lay out more. */
 const FIRST_LENGTH = 20_000;

@@ -1,11 +1,11 @@
 /** The messages of one topic, and beside them the forms that write to it. */
 import type { JSX } from 'preact';
-import { useAbilities } from '../../abilities.js';
-import { useKeptState } from '../../components/kept-state.js';
-import { LoadForm } from './load-form.js';
-import { MessageList } from './message-list.js';
-import { MessageSearch } from './message-search.js';
-import { SendForm } from './send-form.js';
+import { useAbilities } from '../../abilities.ts';
+import { useKeptState } from '../../components/kept-state.ts';
+import { LoadForm } from './load-form.tsx';
+import { MessageList } from './message-list.tsx';
+import { MessageSearch } from './message-search.tsx';
+import { SendForm } from './send-form.tsx';
 
 export function Messages({ topic, partitions }: { readonly topic: string; readonly partitions: number }): JSX.Element {
   const { mayChange } = useAbilities();

@@ -1,16 +1,16 @@
 /** Partitions with their leaders, replicas and offsets. Those that lack replicas stand out. */
 import type { JSX } from 'preact';
-import type { BrowsedPartition, PartitionOffsets } from '../../../index.js';
-import { useAbilities } from '../../abilities.js';
-import { pathOf } from '../../api.js';
-import { Listing } from '../../components/listing.js';
-import { Name } from '../../components/name.js';
-import { useServedPage } from '../../components/paging.js';
-import { usePolled } from '../../components/polling.js';
-import type { Column } from '../../components/table.js';
-import { useQuery } from '../../location.js';
-import { known } from '../../state/numbers.js';
-import { PARTITION_PROBLEMS } from '../../state/reason-text.js';
+import type { BrowsedPartition, PartitionOffsets } from '../../../index.ts';
+import { useAbilities } from '../../abilities.ts';
+import { pathOf } from '../../api.ts';
+import { Listing } from '../../components/listing.tsx';
+import { Name } from '../../components/name.tsx';
+import { useServedPage } from '../../components/paging.ts';
+import { usePolled } from '../../components/polling.ts';
+import type { Column } from '../../components/table.tsx';
+import { useQuery } from '../../location.ts';
+import { known } from '../../state/numbers.ts';
+import { PARTITION_PROBLEMS } from '../../state/reason-text.ts';
 
 interface PartitionsProps {
   /** The topic. If null, the partitions of all topics are shown, without their offsets. */

@@ -1,19 +1,19 @@
 /** All settings of a topic under Kafka's names, and the dialog that changes one. */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { ConfigChange } from '../../../index.js';
-import type { ServedSetting as Setting } from '../../../service/results/served-topics.js';
-import { useAbilities } from '../../abilities.js';
-import { patch, pathOf } from '../../api.js';
-import { Dialog, DialogButton } from '../../components/dialog.js';
-import { Checkbox, TextField } from '../../components/fields.js';
-import { Listing } from '../../components/listing.js';
-import { Name } from '../../components/name.js';
-import { usePageOf } from '../../components/paging.js';
-import { usePolled } from '../../components/polling.js';
-import { SearchField } from '../../components/search.js';
-import { useQuery } from '../../location.js';
-import { inWords, DEFAULT_SETTINGS } from '../../state/setting-text.js';
+import type { ConfigChange } from '../../../index.ts';
+import type { ServedSetting as Setting } from '../../../service/results/served-topics.ts';
+import { useAbilities } from '../../abilities.ts';
+import { patch, pathOf } from '../../api.ts';
+import { Dialog, DialogButton } from '../../components/dialog.tsx';
+import { Checkbox, TextField } from '../../components/fields.tsx';
+import { Listing } from '../../components/listing.tsx';
+import { Name } from '../../components/name.tsx';
+import { usePageOf } from '../../components/paging.ts';
+import { usePolled } from '../../components/polling.ts';
+import { SearchField } from '../../components/search.tsx';
+import { useQuery } from '../../location.ts';
+import { inWords, DEFAULT_SETTINGS } from '../../state/setting-text.ts';
 
 const SOURCES: Readonly<Record<Setting['source'], string>> = {
   DYNAMIC_TOPIC_CONFIG: 'this topic',

@@ -1,9 +1,9 @@
 /** The subjects that are named after a topic. Serializers use them unless they are told otherwise. */
-import type { SubjectPage } from '../../../service/routes/schema-routes.js';
-import { useAbilities } from '../../abilities.js';
-import { read } from '../../api.js';
-import { usePolled } from '../../components/polling.js';
-import { searchOf } from '../../state/route.js';
+import type { SubjectPage } from '../../../service/routes/schema-routes.ts';
+import { useAbilities } from '../../abilities.ts';
+import { read } from '../../api.ts';
+import { usePolled } from '../../components/polling.ts';
+import { searchOf } from '../../state/route.ts';
 
 /** Empty if the registry has no such subject. */
 export type TopicSubjects = Readonly<Record<'key' | 'value', string>>;

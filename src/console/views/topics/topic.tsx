@@ -1,25 +1,25 @@
 /** The view of one topic: its figures, what can be done to it, and the tabs. */
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { BrowsePage } from '../../../index.js';
-import type { GroupRow, TopicRow } from '../../../service/routes/browse-routes.js';
-import { useAbilities } from '../../abilities.js';
-import { pathOf, post, remove } from '../../api.js';
-import { ConfirmedButton } from '../../components/confirmed-button.js';
-import { useServedPage } from '../../components/paging.js';
-import { FailureNote } from '../../components/panel.js';
-import { usePolled } from '../../components/polling.js';
-import { OnlyProblems } from '../../components/search.js';
-import { Tabs, ViewHead } from '../../components/view.js';
-import { changeQuery, prepareToGo } from '../../location.js';
-import { known, whole } from '../../state/numbers.js';
-import { problemsText } from '../../state/reason-text.js';
-import { searchOf } from '../../state/route.js';
-import { GroupList } from '../groups/groups.js';
-import { Messages } from './messages.js';
-import { Partitions } from './partitions.js';
-import { Settings } from './settings.js';
-import { OFFSETS_NOTE, REGISTRY_TOPIC } from './topics.js';
+import type { BrowsePage } from '../../../index.ts';
+import type { GroupRow, TopicRow } from '../../../service/routes/browse-routes.ts';
+import { useAbilities } from '../../abilities.ts';
+import { pathOf, post, remove } from '../../api.ts';
+import { ConfirmedButton } from '../../components/confirmed-button.tsx';
+import { useServedPage } from '../../components/paging.ts';
+import { FailureNote } from '../../components/panel.tsx';
+import { usePolled } from '../../components/polling.ts';
+import { OnlyProblems } from '../../components/search.tsx';
+import { Tabs, ViewHead } from '../../components/view.tsx';
+import { changeQuery, prepareToGo } from '../../location.ts';
+import { known, whole } from '../../state/numbers.ts';
+import { problemsText } from '../../state/reason-text.ts';
+import { searchOf } from '../../state/route.ts';
+import { GroupList } from '../groups/groups.tsx';
+import { Messages } from './messages.tsx';
+import { Partitions } from './partitions.tsx';
+import { Settings } from './settings.tsx';
+import { OFFSETS_NOTE, REGISTRY_TOPIC } from './topics.tsx';
 
 interface TopicProps {
   readonly topic: string;

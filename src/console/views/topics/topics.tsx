@@ -1,16 +1,16 @@
 /** The list of topics with their message counts. */
 import type { JSX } from 'preact';
-import type { TopicRow } from '../../../service/routes/browse-routes.js';
-import { useAbilities } from '../../abilities.js';
-import { Listing } from '../../components/listing.js';
-import { Name } from '../../components/name.js';
-import { useServedPage, type Paged } from '../../components/paging.js';
-import { OnlyProblems, SearchField } from '../../components/search.js';
-import { ViewHead } from '../../components/view.js';
-import { useQuery } from '../../location.js';
-import { known, plural, whole } from '../../state/numbers.js';
-import { problemsText } from '../../state/reason-text.js';
-import { CreateTopic } from './create-topic.js';
+import type { TopicRow } from '../../../service/routes/browse-routes.ts';
+import { useAbilities } from '../../abilities.ts';
+import { Listing } from '../../components/listing.tsx';
+import { Name } from '../../components/name.tsx';
+import { useServedPage, type Paged } from '../../components/paging.ts';
+import { OnlyProblems, SearchField } from '../../components/search.tsx';
+import { ViewHead } from '../../components/view.tsx';
+import { useQuery } from '../../location.ts';
+import { known, plural, whole } from '../../state/numbers.ts';
+import { problemsText } from '../../state/reason-text.ts';
+import { CreateTopic } from './create-topic.tsx';
 
 /** The schema registry keeps its state in this topic. */
 export const REGISTRY_TOPIC = '_schemas';

@@ -1,9 +1,9 @@
 /** AddOffsetsToTxn: adds a group to a transaction. Its offsets follow in TxnOffsetCommit. */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { addOffsetsToTxn } from '../../protocol/schemas/transactions.js';
-import { Operation } from '../security/access-rules.js';
-import { defineHandler, topLevelError } from './shared/handler.js';
-import { addToTransaction, coordinatorErrorOf } from './shared/transactions.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { addOffsetsToTxn } from '../../protocol/schemas/transactions.ts';
+import { Operation } from '../security/access-rules.ts';
+import { defineHandler, topLevelError } from './shared/handler.ts';
+import { addToTransaction, coordinatorErrorOf } from './shared/transactions.ts';
 
 export const addOffsetsToTxnHandler = defineHandler({
   api: addOffsetsToTxn,

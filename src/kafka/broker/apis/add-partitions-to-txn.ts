@@ -2,15 +2,15 @@
  * AddPartitionsToTxn: adds all listed partitions to a transaction, or none. The client must be allowed to write to
  * each, or from version 4 on to act as a broker.
  */
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { addPartitionsToTxn } from '../../protocol/schemas/transactions.js';
-import type { DescribedTransaction } from '../../../metadata/transactions/queries.js';
-import { Operation } from '../security/access-rules.js';
-import { defineHandler, type Exchange } from './shared/handler.js';
-import { mapConcurrently } from './shared/map-concurrently.js';
-import { mergeTopics } from './shared/repeated-entries.js';
-import { addToTransaction, coordinatorErrorOf, readTransactions } from './shared/transactions.js';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { addPartitionsToTxn } from '../../protocol/schemas/transactions.ts';
+import type { DescribedTransaction } from '../../../metadata/transactions/queries.ts';
+import { Operation } from '../security/access-rules.ts';
+import { defineHandler, type Exchange } from './shared/handler.ts';
+import { mapConcurrently } from './shared/map-concurrently.ts';
+import { mergeTopics } from './shared/repeated-entries.ts';
+import { addToTransaction, coordinatorErrorOf, readTransactions } from './shared/transactions.ts';
 
 type Addition = RequestOf<typeof addPartitionsToTxn>['transactions'][number];
 type Results = ResponseOf<typeof addPartitionsToTxn>['results'];

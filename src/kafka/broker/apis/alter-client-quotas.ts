@@ -1,18 +1,18 @@
 /** AlterClientQuotas: sets the quotas of users, client ids and addresses. Only the byte rates have an effect. */
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { alterClientQuotas } from '../../protocol/schemas/quotas.js';
-import { ENTITY_TYPES, READ_RATE, resourceOf, WRITE_RATE, type QuotaEntity } from '../client-quotas.js';
-import { refusesLikeKafka } from '../findings/findings.js';
-import { truncateString } from '../findings/truncate-string.js';
-import { Operation } from '../security/access-rules.js';
-import { mayNameHost } from '../security/address-ranges.js';
-import { storeSettings } from './shared/alter-settings.js';
-import { defineHandler } from './shared/handler.js';
-import { mapConcurrently } from './shared/map-concurrently.js';
-import { invalidRequest, type Outcome } from './shared/outcome.js';
-import { onceEach } from './shared/repeated-entries.js';
-import { standardError } from './shared/kafka-messages.js';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { alterClientQuotas } from '../../protocol/schemas/quotas.ts';
+import { ENTITY_TYPES, READ_RATE, resourceOf, WRITE_RATE, type QuotaEntity } from '../client-quotas.ts';
+import { refusesLikeKafka } from '../findings/findings.ts';
+import { truncateString } from '../findings/truncate-string.ts';
+import { Operation } from '../security/access-rules.ts';
+import { mayNameHost } from '../security/address-ranges.ts';
+import { storeSettings } from './shared/alter-settings.ts';
+import { defineHandler } from './shared/handler.ts';
+import { mapConcurrently } from './shared/map-concurrently.ts';
+import { invalidRequest, type Outcome } from './shared/outcome.ts';
+import { onceEach } from './shared/repeated-entries.ts';
+import { standardError } from './shared/kafka-messages.ts';
 
 type Entry = RequestOf<typeof alterClientQuotas>['entries'][number];
 type Altered = ResponseOf<typeof alterClientQuotas>['entries'][number];

@@ -1,12 +1,12 @@
 /** AlterConfigs: replaces all settings of a resource. Those that are not listed return to their defaults. */
-import { alterConfigs } from '../../protocol/schemas/administration.js';
-import { changedSettingsOf } from '../../../metadata/settings/kafka-settings.js';
-import { settingsKey } from '../../../metadata/model.js';
-import type { Broker } from '../broker.js';
-import { Operation } from '../security/access-rules.js';
-import { alterResources, authorizeResource, RESOURCE_KINDS } from './shared/config-resources.js';
-import { defineHandler } from './shared/handler.js';
-import { standardError } from './shared/kafka-messages.js';
+import { alterConfigs } from '../../protocol/schemas/administration.ts';
+import { changedSettingsOf } from '../../../metadata/settings/kafka-settings.ts';
+import { settingsKey } from '../../../metadata/model.ts';
+import type { Broker } from '../broker.ts';
+import { Operation } from '../security/access-rules.ts';
+import { alterResources, authorizeResource, RESOURCE_KINDS } from './shared/config-resources.ts';
+import { defineHandler } from './shared/handler.ts';
+import { standardError } from './shared/kafka-messages.ts';
 
 export const alterConfigsHandler = defineHandler({
   api: alterConfigs,

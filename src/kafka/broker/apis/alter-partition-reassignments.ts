@@ -1,18 +1,18 @@
 /**
  * AlterPartitionReassignments: starts or cancels reassignments. Responds once every running broker has applied them.
  */
-import { must } from '../../../base/errors/assert.js';
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { alterPartitionReassignments } from '../../protocol/schemas/administration.js';
-import type { PartitionInfo } from '../../../metadata/model.js';
-import { isReassigning } from '../../../metadata/partitions/reassignment.js';
-import type { Broker } from '../broker.js';
-import { Operation } from '../security/access-rules.js';
-import { defineHandler, errorForEachPartition } from './shared/handler.js';
-import { mapConcurrently } from './shared/map-concurrently.js';
-import { errorNumberOf } from './shared/outcome.js';
-import { whenChanged } from './shared/topics.js';
-import { wrongReplicas } from './shared/kafka-messages.js';
+import { must } from '../../../base/errors/assert.ts';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { alterPartitionReassignments } from '../../protocol/schemas/administration.ts';
+import type { PartitionInfo } from '../../../metadata/model.ts';
+import { isReassigning } from '../../../metadata/partitions/reassignment.ts';
+import type { Broker } from '../broker.ts';
+import { Operation } from '../security/access-rules.ts';
+import { defineHandler, errorForEachPartition } from './shared/handler.ts';
+import { mapConcurrently } from './shared/map-concurrently.ts';
+import { errorNumberOf } from './shared/outcome.ts';
+import { whenChanged } from './shared/topics.ts';
+import { wrongReplicas } from './shared/kafka-messages.ts';
 
 export const alterPartitionReassignmentsHandler = defineHandler({
   api: alterPartitionReassignments,

@@ -1,22 +1,22 @@
 /** AlterUserScramCredentials: sets and deletes the SCRAM credentials of users. */
-import { must } from '../../../base/errors/assert.js';
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { alterUserScramCredentials } from '../../protocol/schemas/security.js';
+import { must } from '../../../base/errors/assert.ts';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { alterUserScramCredentials } from '../../protocol/schemas/security.ts';
 import {
   keysOfSalted,
   MAX_ITERATIONS,
   MIN_ITERATIONS,
   SCRAM_MECHANISMS,
   type ScramMechanism,
-} from '../../protocol/scram-proof.js';
-import type { AlterSettings } from '../../../metadata/settings/resource-settings.js';
-import type { ViewImage } from '../../../metadata/watching/view-image.js';
-import { Operation } from '../security/access-rules.js';
-import { encodeScramKeys, findScramKeys, scramSettingOf } from '../security/scram-credentials.js';
-import { storeSettings } from './shared/alter-settings.js';
-import { defineHandler } from './shared/handler.js';
-import { mapConcurrently } from './shared/map-concurrently.js';
+} from '../../protocol/scram-proof.ts';
+import type { AlterSettings } from '../../../metadata/settings/resource-settings.ts';
+import type { ViewImage } from '../../../metadata/watching/view-image.ts';
+import { Operation } from '../security/access-rules.ts';
+import { encodeScramKeys, findScramKeys, scramSettingOf } from '../security/scram-credentials.ts';
+import { storeSettings } from './shared/alter-settings.ts';
+import { defineHandler } from './shared/handler.ts';
+import { mapConcurrently } from './shared/map-concurrently.ts';
 
 type Upsertion = RequestOf<typeof alterUserScramCredentials>['upsertions'][number];
 type Altered = ResponseOf<typeof alterUserScramCredentials>['results'][number];

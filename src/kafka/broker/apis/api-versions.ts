@@ -1,10 +1,10 @@
 /** ApiVersions: the APIs, versions and features that brokers support. */
-import type { Api, RequestOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { apiVersions } from '../../protocol/schemas/cluster.js';
-import { releaseOf, type Release } from '../../protocol/releases.js';
-import { allowEveryone, defineHandler, topLevelError, type Handler } from './shared/handler.js';
-import { oldestListedByKafka } from './shared/old-versions.js';
+import type { Api, RequestOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { apiVersions } from '../../protocol/schemas/cluster.ts';
+import { releaseOf, type Release } from '../../protocol/releases.ts';
+import { allowEveryone, defineHandler, topLevelError, type Handler } from './shared/handler.ts';
+import { oldestListedByKafka } from './shared/old-versions.ts';
 
 const SOFTWARE = /^[a-zA-Z0-9]([a-zA-Z0-9.-]*[a-zA-Z0-9])?$/;
 

@@ -1,17 +1,17 @@
 /** ConsumerGroupDescribe: the members and assignments of groups of the consumer protocol (KIP-848). */
-import type { ResponseOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { consumerGroupDescribe } from '../../protocol/schemas/groups.js';
-import { ASSIGNOR_NAMES } from '../../../metadata/groups/assignors.js';
-import type { ConsumerMember } from '../../../metadata/groups/group-member.js';
-import type { GroupDescription, GroupMemberDescription } from '../../../metadata/groups/queries.js';
-import type { Broker } from '../broker.js';
-import { Operation } from '../security/access-rules.js';
-import { hasConsumerProtocol } from '../settings/consumer-protocol.js';
-import { describeGroups } from './shared/describe-groups.js';
-import { namedAssignment, stateOf } from './shared/groups.js';
-import { defineHandler, type RequestContext } from './shared/handler.js';
-import { clientOf } from './shared/member-ids.js';
+import type { ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { consumerGroupDescribe } from '../../protocol/schemas/groups.ts';
+import { ASSIGNOR_NAMES } from '../../../metadata/groups/assignors.ts';
+import type { ConsumerMember } from '../../../metadata/groups/group-member.ts';
+import type { GroupDescription, GroupMemberDescription } from '../../../metadata/groups/queries.ts';
+import type { Broker } from '../broker.ts';
+import { Operation } from '../security/access-rules.ts';
+import { hasConsumerProtocol } from '../settings/consumer-protocol.ts';
+import { describeGroups } from './shared/describe-groups.ts';
+import { namedAssignment, stateOf } from './shared/groups.ts';
+import { defineHandler, type RequestContext } from './shared/handler.ts';
+import { clientOf } from './shared/member-ids.ts';
 
 type DescribedGroup = ResponseOf<typeof consumerGroupDescribe>['groups'][number];
 type DescribedMember = DescribedGroup['members'][number];

@@ -1,26 +1,26 @@
 /** ConsumerGroupHeartbeat: a member of the consumer protocol (KIP-848) joins, gets its assignment, or leaves. */
-import type { RequestOf } from '../../protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { consumerGroupHeartbeat } from '../../protocol/schemas/groups.js';
-import { UPGRADE_RULE } from '../../../metadata/groups/claims.js';
+import type { RequestOf } from '../../protocol/api.ts';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { consumerGroupHeartbeat } from '../../protocol/schemas/groups.ts';
+import { UPGRADE_RULE } from '../../../metadata/groups/claims.ts';
 import type {
   ConsumerHeartbeat,
   ConsumerHeartbeatAnswer,
   TopicPartitions,
-} from '../../../metadata/groups/operations.js';
-import { isTopicPattern, topicPattern } from '../../../metadata/groups/consumer/topic-pattern.js';
-import { MAX_PARTITIONS_PER_TOPIC, MIN_SESSION_TIMEOUT_MS } from '../../../metadata/limits.js';
-import { withHint } from '../findings/error-hints.js';
-import { refusesLikeKafka } from '../findings/findings.js';
-import { Operation } from '../security/access-rules.js';
-import { assignorsIn, hasConsumerProtocol, preferredAssignor } from '../settings/consumer-protocol.js';
-import { groupSetting } from '../settings/group-settings.js';
-import { noteEpoch } from './shared/advice.js';
-import { isWrongCoordinator } from './shared/brokers.js';
-import { callAsMember, callWithClaims, type Callback } from './shared/groups.js';
-import { defineHandler, topLevelError, type Exchange, type RequestContext } from './shared/handler.js';
-import { makeMemberId, senderOf } from './shared/member-ids.js';
-import type { ErrorValue } from '../../../base/errors/errors.js';
+} from '../../../metadata/groups/operations.ts';
+import { isTopicPattern, topicPattern } from '../../../metadata/groups/consumer/topic-pattern.ts';
+import { MAX_PARTITIONS_PER_TOPIC, MIN_SESSION_TIMEOUT_MS } from '../../../metadata/limits.ts';
+import { withHint } from '../findings/error-hints.ts';
+import { refusesLikeKafka } from '../findings/findings.ts';
+import { Operation } from '../security/access-rules.ts';
+import { assignorsIn, hasConsumerProtocol, preferredAssignor } from '../settings/consumer-protocol.ts';
+import { groupSetting } from '../settings/group-settings.ts';
+import { noteEpoch } from './shared/advice.ts';
+import { isWrongCoordinator } from './shared/brokers.ts';
+import { callAsMember, callWithClaims, type Callback } from './shared/groups.ts';
+import { defineHandler, topLevelError, type Exchange, type RequestContext } from './shared/handler.ts';
+import { makeMemberId, senderOf } from './shared/member-ids.ts';
+import type { ErrorValue } from '../../../base/errors/errors.ts';
 
 type Request = RequestOf<typeof consumerGroupHeartbeat>;
 type Problem = readonly [error: ErrorNumber, message: string];

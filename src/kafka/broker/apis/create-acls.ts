@@ -1,7 +1,7 @@
 /** CreateAcls: adds ACLs. Brokers without `authorization` have none. */
-import type { RequestOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { createAcls } from '../../protocol/schemas/security.js';
+import type { RequestOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { createAcls } from '../../protocol/schemas/security.ts';
 import {
   changeOfRule,
   CLUSTER_NAME,
@@ -9,12 +9,12 @@ import {
   PatternType,
   Permission,
   ResourceType,
-} from '../security/access-rules.js';
-import { isRange } from '../security/address-ranges.js';
-import { storeSettings } from './shared/alter-settings.js';
-import { defineHandler } from './shared/handler.js';
-import { mapConcurrently } from './shared/map-concurrently.js';
-import { ACLS_DISABLED, invalidRequest, type Outcome } from './shared/outcome.js';
+} from '../security/access-rules.ts';
+import { isRange } from '../security/address-ranges.ts';
+import { storeSettings } from './shared/alter-settings.ts';
+import { defineHandler } from './shared/handler.ts';
+import { mapConcurrently } from './shared/map-concurrently.ts';
+import { ACLS_DISABLED, invalidRequest, type Outcome } from './shared/outcome.ts';
 
 type Creation = RequestOf<typeof createAcls>['creations'][number];
 

@@ -1,16 +1,16 @@
 /** CreatePartitions: responds once every running broker knows the new partitions. */
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { createPartitions } from '../../protocol/schemas/administration.js';
-import { replicationFactorOf } from '../../../metadata/partitions/replication-factor.js';
-import { Operation } from '../security/access-rules.js';
-import { defineHandler, type RequestContext } from './shared/handler.js';
-import { mapConcurrently } from './shared/map-concurrently.js';
-import { invalidRequest, outcomeOf, SUCCESS, type Outcome } from './shared/outcome.js';
-import { PartitionReservation } from './shared/partition-limits.js';
-import { splitRepeated } from './shared/repeated-entries.js';
-import { assignmentRefusal } from './shared/topics.js';
-import { missingAssignments, noGrowth, standardError } from './shared/kafka-messages.js';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { createPartitions } from '../../protocol/schemas/administration.ts';
+import { replicationFactorOf } from '../../../metadata/partitions/replication-factor.ts';
+import { Operation } from '../security/access-rules.ts';
+import { defineHandler, type RequestContext } from './shared/handler.ts';
+import { mapConcurrently } from './shared/map-concurrently.ts';
+import { invalidRequest, outcomeOf, SUCCESS, type Outcome } from './shared/outcome.ts';
+import { PartitionReservation } from './shared/partition-limits.ts';
+import { splitRepeated } from './shared/repeated-entries.ts';
+import { assignmentRefusal } from './shared/topics.ts';
+import { missingAssignments, noGrowth, standardError } from './shared/kafka-messages.ts';
 
 type RequestedGrowth = RequestOf<typeof createPartitions>['topics'][number];
 type Grown = ResponseOf<typeof createPartitions>['results'][number];

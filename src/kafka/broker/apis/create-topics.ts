@@ -1,26 +1,26 @@
 /** CreateTopics: responds once every running broker knows the new topics. */
-import { must } from '../../../base/errors/assert.js';
-import type { ErrorValue } from '../../../base/errors/errors.js';
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { NO_UUID } from '../../protocol/fields.js';
-import { createTopics } from '../../protocol/schemas/administration.js';
-import { collisionKey } from '../../../metadata/image.js';
-import { topicConfigOf } from '../../../metadata/settings/kafka-settings.js';
-import { CLUSTER_METADATA_TOPIC, type NewTopic, type TopicInfo } from '../../../metadata/model.js';
-import { makeTopicId, topicIdOf } from '../../../metadata/topic-id.js';
-import type { ViewImage } from '../../../metadata/watching/view-image.js';
-import type { Broker } from '../broker.js';
-import { withHint } from '../findings/error-hints.js';
-import { refusesLikeKafka } from '../findings/findings.js';
-import { Operation } from '../security/access-rules.js';
-import { defaultPartitions, defaultReplicationFactor } from './shared/brokers.js';
-import { defineHandler, type Exchange, type RequestContext } from './shared/handler.js';
-import { invalidRequest, outcomeOf, type Outcome } from './shared/outcome.js';
-import { MAX_REQUEST_PARTITIONS, PartitionReservation, TOO_MANY_IN_REQUEST } from './shared/partition-limits.js';
-import { refuseSettings } from './shared/setting-checks.js';
-import { settingsOf } from './shared/topic-configs.js';
-import { assignmentRefusal, TOPIC_NAME } from './shared/topics.js';
+import { must } from '../../../base/errors/assert.ts';
+import type { ErrorValue } from '../../../base/errors/errors.ts';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { NO_UUID } from '../../protocol/fields.ts';
+import { createTopics } from '../../protocol/schemas/administration.ts';
+import { collisionKey } from '../../../metadata/image.ts';
+import { topicConfigOf } from '../../../metadata/settings/kafka-settings.ts';
+import { CLUSTER_METADATA_TOPIC, type NewTopic, type TopicInfo } from '../../../metadata/model.ts';
+import { makeTopicId, topicIdOf } from '../../../metadata/topic-id.ts';
+import type { ViewImage } from '../../../metadata/watching/view-image.ts';
+import type { Broker } from '../broker.ts';
+import { withHint } from '../findings/error-hints.ts';
+import { refusesLikeKafka } from '../findings/findings.ts';
+import { Operation } from '../security/access-rules.ts';
+import { defaultPartitions, defaultReplicationFactor } from './shared/brokers.ts';
+import { defineHandler, type Exchange, type RequestContext } from './shared/handler.ts';
+import { invalidRequest, outcomeOf, type Outcome } from './shared/outcome.ts';
+import { MAX_REQUEST_PARTITIONS, PartitionReservation, TOO_MANY_IN_REQUEST } from './shared/partition-limits.ts';
+import { refuseSettings } from './shared/setting-checks.ts';
+import { settingsOf } from './shared/topic-configs.ts';
+import { assignmentRefusal, TOPIC_NAME } from './shared/topics.ts';
 import {
   collidingName,
   countedAssignment,
@@ -28,7 +28,7 @@ import {
   tooFewBrokers,
   tooFewPartitions,
   tooFewReplicas,
-} from './shared/kafka-messages.js';
+} from './shared/kafka-messages.ts';
 
 type RequestedTopic = RequestOf<typeof createTopics>['topics'][number];
 type CreatedTopic = ResponseOf<typeof createTopics>['topics'][number];

@@ -1,6 +1,6 @@
 /** DeleteAcls: removes the ACLs that match filters. */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { deleteAcls } from '../../protocol/schemas/security.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { deleteAcls } from '../../protocol/schemas/security.ts';
 import {
   accessRulesIn,
   changeOfRule,
@@ -11,11 +11,11 @@ import {
   ResourceType,
   type AccessFilter,
   type AccessRule,
-} from '../security/access-rules.js';
-import { storeSettings } from './shared/alter-settings.js';
-import { defineHandler } from './shared/handler.js';
-import { mapConcurrently } from './shared/map-concurrently.js';
-import { ACLS_DISABLED, invalidRequest, type Outcome } from './shared/outcome.js';
+} from '../security/access-rules.ts';
+import { storeSettings } from './shared/alter-settings.ts';
+import { defineHandler } from './shared/handler.ts';
+import { mapConcurrently } from './shared/map-concurrently.ts';
+import { ACLS_DISABLED, invalidRequest, type Outcome } from './shared/outcome.ts';
 
 /** Limits the size of a response to many filters that overlap. */
 const MAX_REPEATED = 100_000;

@@ -1,12 +1,12 @@
 /** DeleteGroups: deletes empty groups with their offsets. */
-import type { ResponseOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { deleteGroups } from '../../protocol/schemas/groups.js';
-import { Operation } from '../security/access-rules.js';
-import { isWrongCoordinator } from './shared/brokers.js';
-import { callGroups } from './shared/groups.js';
-import { allowEveryone, defineHandler } from './shared/handler.js';
-import { mapConcurrently } from './shared/map-concurrently.js';
+import type { ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { deleteGroups } from '../../protocol/schemas/groups.ts';
+import { Operation } from '../security/access-rules.ts';
+import { isWrongCoordinator } from './shared/brokers.ts';
+import { callGroups } from './shared/groups.ts';
+import { allowEveryone, defineHandler } from './shared/handler.ts';
+import { mapConcurrently } from './shared/map-concurrently.ts';
 
 type DeletedGroup = ResponseOf<typeof deleteGroups>['results'][number];
 

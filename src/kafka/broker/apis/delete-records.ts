@@ -1,13 +1,13 @@
 /** DeleteRecords: responds once every running replica has deleted the messages, so that no leader brings them back. */
-import type { ResponseOf } from '../../protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { NO_UUID } from '../../protocol/fields.js';
-import { deleteRecords } from '../../protocol/schemas/records.js';
-import type { Broker } from '../broker.js';
-import { Operation } from '../security/access-rules.js';
-import { defineHandler, type RequestContext } from './shared/handler.js';
-import { onceEach } from './shared/repeated-entries.js';
-import { findLeaderReplica, type LeaderReplica } from './shared/topics.js';
+import type { ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { NO_UUID } from '../../protocol/fields.ts';
+import { deleteRecords } from '../../protocol/schemas/records.ts';
+import type { Broker } from '../broker.ts';
+import { Operation } from '../security/access-rules.ts';
+import { defineHandler, type RequestContext } from './shared/handler.ts';
+import { onceEach } from './shared/repeated-entries.ts';
+import { findLeaderReplica, type LeaderReplica } from './shared/topics.ts';
 
 type DeleteResponse = ResponseOf<typeof deleteRecords>;
 type Deleted = Omit<DeleteResponse['topics'][number]['partitions'][number], 'partitionIndex'>;

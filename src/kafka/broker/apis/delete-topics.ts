@@ -1,18 +1,18 @@
 /** DeleteTopics: deletes topics by name or by id, and responds once every running broker knows that. */
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { NO_UUID } from '../../protocol/fields.js';
-import { deleteTopics } from '../../protocol/schemas/administration.js';
-import type { TopicInfo } from '../../../metadata/model.js';
-import { topicIdOf } from '../../../metadata/topic-id.js';
-import { Operation } from '../security/access-rules.js';
-import { defineHandler } from './shared/handler.js';
-import { mapConcurrently } from './shared/map-concurrently.js';
-import { invalidRequest, outcomeOf } from './shared/outcome.js';
-import { LISTED_TWICE, splitRepeated } from './shared/repeated-entries.js';
-import { findTopic, type NamedTopic } from './shared/topics.js';
-import { OFFSETS_TOPIC_ID } from '../../../metadata/offsets-topic/state.js';
-import { standardError } from './shared/kafka-messages.js';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { NO_UUID } from '../../protocol/fields.ts';
+import { deleteTopics } from '../../protocol/schemas/administration.ts';
+import type { TopicInfo } from '../../../metadata/model.ts';
+import { topicIdOf } from '../../../metadata/topic-id.ts';
+import { Operation } from '../security/access-rules.ts';
+import { defineHandler } from './shared/handler.ts';
+import { mapConcurrently } from './shared/map-concurrently.ts';
+import { invalidRequest, outcomeOf } from './shared/outcome.ts';
+import { LISTED_TWICE, splitRepeated } from './shared/repeated-entries.ts';
+import { findTopic, type NamedTopic } from './shared/topics.ts';
+import { OFFSETS_TOPIC_ID } from '../../../metadata/offsets-topic/state.ts';
+import { standardError } from './shared/kafka-messages.ts';
 
 type RequestedDeletion = RequestOf<typeof deleteTopics>['topics'][number];
 type Deleted = ResponseOf<typeof deleteTopics>['responses'][number];

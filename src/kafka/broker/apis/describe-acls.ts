@@ -1,9 +1,9 @@
 /** DescribeAcls: lists the ACLs that match a filter. */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { describeAcls } from '../../protocol/schemas/security.js';
-import { accessRulesIn, Operation, passesFilter } from '../security/access-rules.js';
-import { defineHandler, topLevelError } from './shared/handler.js';
-import { ACLS_DISABLED } from './shared/outcome.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { describeAcls } from '../../protocol/schemas/security.ts';
+import { accessRulesIn, Operation, passesFilter } from '../security/access-rules.ts';
+import { defineHandler, topLevelError } from './shared/handler.ts';
+import { ACLS_DISABLED } from './shared/outcome.ts';
 
 export const describeAclsHandler = defineHandler({
   api: describeAcls,

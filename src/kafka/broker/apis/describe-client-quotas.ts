@@ -1,12 +1,12 @@
 /** DescribeClientQuotas: the quotas of the users, client ids and addresses that match a filter. */
-import type { RequestOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { describeClientQuotas } from '../../protocol/schemas/quotas.js';
-import { ENTITY_TYPES, entityOf, type QuotaEntity } from '../client-quotas.js';
-import { refusesLikeKafka } from '../findings/findings.js';
-import { Operation } from '../security/access-rules.js';
-import { defineHandler, topLevelError } from './shared/handler.js';
-import { invalidRequest, type Outcome } from './shared/outcome.js';
+import type { RequestOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { describeClientQuotas } from '../../protocol/schemas/quotas.ts';
+import { ENTITY_TYPES, entityOf, type QuotaEntity } from '../client-quotas.ts';
+import { refusesLikeKafka } from '../findings/findings.ts';
+import { Operation } from '../security/access-rules.ts';
+import { defineHandler, topLevelError } from './shared/handler.ts';
+import { invalidRequest, type Outcome } from './shared/outcome.ts';
 
 type Component = RequestOf<typeof describeClientQuotas>['components'][number];
 

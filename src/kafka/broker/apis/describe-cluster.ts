@@ -1,8 +1,8 @@
 /** DescribeCluster: lists the brokers without the topics, which Metadata would include. */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { describeCluster } from '../../protocol/schemas/cluster.js';
-import { addressOf, runningBrokers } from './shared/brokers.js';
-import { allowEveryone, defineHandler, topLevelError } from './shared/handler.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { describeCluster } from '../../protocol/schemas/cluster.ts';
+import { addressOf, runningBrokers } from './shared/brokers.ts';
+import { allowEveryone, defineHandler, topLevelError } from './shared/handler.ts';
 
 /** The endpoint type for brokers. Clients cannot connect to controllers here. */
 const BROKERS = 1;

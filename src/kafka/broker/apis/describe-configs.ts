@@ -1,10 +1,10 @@
 /** DescribeConfigs: the settings of topics, brokers and groups, under Kafka's names. */
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { describeConfigs } from '../../protocol/schemas/administration.js';
-import { Operation } from '../security/access-rules.js';
-import { settingsOfBroker } from './shared/broker-configs.js';
-import { DOCUMENTATION } from './shared/config-documentation.js';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { describeConfigs } from '../../protocol/schemas/administration.ts';
+import { Operation } from '../security/access-rules.ts';
+import { settingsOfBroker } from './shared/broker-configs.ts';
+import { DOCUMENTATION } from './shared/config-documentation.ts';
 import {
   authorizeResource,
   NO_SETTINGS,
@@ -12,14 +12,14 @@ import {
   refusesTypes,
   RESOURCE_KINDS,
   TOPIC_RESOURCE,
-} from './shared/config-resources.js';
-import { settingsOfGroup } from './shared/group-configs.js';
-import { defineHandler, type Exchange } from './shared/handler.js';
-import { invalidRequest } from './shared/outcome.js';
-import { onceEach } from './shared/repeated-entries.js';
-import { settingsOf, synonymsOf, TOPIC_NAMES } from './shared/topic-configs.js';
-import { refuseMissing } from './shared/topics.js';
-import { standardError } from './shared/kafka-messages.js';
+} from './shared/config-resources.ts';
+import { settingsOfGroup } from './shared/group-configs.ts';
+import { defineHandler, type Exchange } from './shared/handler.ts';
+import { invalidRequest } from './shared/outcome.ts';
+import { onceEach } from './shared/repeated-entries.ts';
+import { settingsOf, synonymsOf, TOPIC_NAMES } from './shared/topic-configs.ts';
+import { refuseMissing } from './shared/topics.ts';
+import { standardError } from './shared/kafka-messages.ts';
 
 type Described = ResponseOf<typeof describeConfigs>['results'][number];
 type RequestedResource = RequestOf<typeof describeConfigs>['resources'][number];

@@ -1,16 +1,16 @@
 /** DescribeGroups: the members and assignments of classic groups. */
-import type { ResponseOf } from '../../protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import type { Release } from '../../protocol/releases.js';
-import { describeGroups } from '../../protocol/schemas/groups.js';
-import { textToBytes } from '../../../metadata/groups/bytes-as-text.js';
-import type { GroupDescription } from '../../../metadata/groups/queries.js';
-import { Operation } from '../security/access-rules.js';
-import { isWrongCoordinator } from './shared/brokers.js';
-import { callGroups, withOperations } from './shared/groups.js';
-import { defineHandler } from './shared/handler.js';
-import { mapConcurrently } from './shared/map-concurrently.js';
-import { clientOf } from './shared/member-ids.js';
+import type { ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import type { Release } from '../../protocol/releases.ts';
+import { describeGroups } from '../../protocol/schemas/groups.ts';
+import { textToBytes } from '../../../metadata/groups/bytes-as-text.ts';
+import type { GroupDescription } from '../../../metadata/groups/queries.ts';
+import { Operation } from '../security/access-rules.ts';
+import { isWrongCoordinator } from './shared/brokers.ts';
+import { callGroups, withOperations } from './shared/groups.ts';
+import { defineHandler } from './shared/handler.ts';
+import { mapConcurrently } from './shared/map-concurrently.ts';
+import { clientOf } from './shared/member-ids.ts';
 
 type DescribedGroup = ResponseOf<typeof describeGroups>['groups'][number];
 

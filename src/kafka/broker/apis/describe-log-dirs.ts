@@ -1,10 +1,10 @@
 /** DescribeLogDirs: the folder of this broker's logs, and their disk usage. */
-import type { ResponseOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { describeLogDirs } from '../../protocol/schemas/cluster.js';
-import { Operation } from '../security/access-rules.js';
-import { defineHandler, topLevelError } from './shared/handler.js';
-import { mergeTopics } from './shared/repeated-entries.js';
+import type { ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { describeLogDirs } from '../../protocol/schemas/cluster.ts';
+import { Operation } from '../security/access-rules.ts';
+import { defineHandler, topLevelError } from './shared/handler.ts';
+import { mergeTopics } from './shared/repeated-entries.ts';
 
 type LogFolder = ResponseOf<typeof describeLogDirs>['results'][number];
 

@@ -1,14 +1,14 @@
 /** DescribeProducers: the producers with sequence numbers that a partition knows, and their open transactions. */
-import type { ResponseOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { describeProducers } from '../../protocol/schemas/transactions.js';
-import type { Broker } from '../broker.js';
-import type { PartitionLog } from '../log/partition-log.js';
-import { Operation } from '../security/access-rules.js';
-import { defineHandler } from './shared/handler.js';
-import { mergeTopics } from './shared/repeated-entries.js';
-import { refuseMissing } from './shared/topics.js';
-import { standardError } from './shared/kafka-messages.js';
+import type { ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { describeProducers } from '../../protocol/schemas/transactions.ts';
+import type { Broker } from '../broker.ts';
+import type { PartitionLog } from '../log/partition-log.ts';
+import { Operation } from '../security/access-rules.ts';
+import { defineHandler } from './shared/handler.ts';
+import { mergeTopics } from './shared/repeated-entries.ts';
+import { refuseMissing } from './shared/topics.ts';
+import { standardError } from './shared/kafka-messages.ts';
 
 type Response = ResponseOf<typeof describeProducers>;
 type DescribedPartition = Response['topics'][number]['partitions'][number];

@@ -1,13 +1,13 @@
 /** DescribeQuorum: the Raft nodes that store the metadata, in the terms of Kafka's controllers. */
-import type { ResponseOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { NO_UUID } from '../../protocol/fields.js';
-import { describeQuorum } from '../../protocol/schemas/cluster.js';
-import { CLUSTER_METADATA_TOPIC } from '../../../metadata/model.js';
-import type { Quorum, QuorumNode } from '../../../metadata/store/broker-calls.js';
-import { refusesLikeKafka } from '../findings/findings.js';
-import { Operation } from '../security/access-rules.js';
-import { defineHandler, topLevelError } from './shared/handler.js';
+import type { ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { NO_UUID } from '../../protocol/fields.ts';
+import { describeQuorum } from '../../protocol/schemas/cluster.ts';
+import { CLUSTER_METADATA_TOPIC } from '../../../metadata/model.ts';
+import type { Quorum, QuorumNode } from '../../../metadata/store/broker-calls.ts';
+import { refusesLikeKafka } from '../findings/findings.ts';
+import { Operation } from '../security/access-rules.ts';
+import { defineHandler, topLevelError } from './shared/handler.ts';
 
 type Response = ResponseOf<typeof describeQuorum>;
 type Partition = Response['topics'][number]['partitions'][number];

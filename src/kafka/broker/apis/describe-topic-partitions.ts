@@ -2,15 +2,15 @@
  * DescribeTopicPartitions: lists the partitions of many topics in pages. Each page ends with a cursor for the next
  * request.
  */
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { NO_UUID } from '../../protocol/fields.js';
-import { describeTopicPartitions } from '../../protocol/schemas/cluster.js';
-import { compareCodeUnits } from '../../../metadata/code-units.js';
-import { topicIdOf } from '../../../metadata/topic-id.js';
-import { brokerSetting } from '../settings/catalog.js';
-import { Operation } from '../security/access-rules.js';
-import { defineHandler } from './shared/handler.js';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { NO_UUID } from '../../protocol/fields.ts';
+import { describeTopicPartitions } from '../../protocol/schemas/cluster.ts';
+import { compareCodeUnits } from '../../../metadata/code-units.ts';
+import { topicIdOf } from '../../../metadata/topic-id.ts';
+import { brokerSetting } from '../settings/catalog.ts';
+import { Operation } from '../security/access-rules.ts';
+import { defineHandler } from './shared/handler.ts';
 import {
   describePartition,
   errorOfName,
@@ -18,8 +18,8 @@ import {
   listedTopics,
   reportsEligibleLeaders,
   visibleTopics,
-} from './shared/topics.js';
-import type { Broker } from '../broker.js';
+} from './shared/topics.ts';
+import type { Broker } from '../broker.ts';
 
 type Request = RequestOf<typeof describeTopicPartitions>;
 type Response = ResponseOf<typeof describeTopicPartitions>;

@@ -1,12 +1,12 @@
 /** DescribeTransactions: the state, the producer and the partitions of transactions. */
-import type { ResponseOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { describeTransactions } from '../../protocol/schemas/transactions.js';
-import type { DescribedTransaction } from '../../../metadata/transactions/queries.js';
-import { Operation } from '../security/access-rules.js';
-import { defineHandler, type RequestContext } from './shared/handler.js';
-import { coordinatorErrorOf, readTransactions } from './shared/transactions.js';
-import { OFFSETS_TOPIC, partitionOfGroup } from '../../../metadata/offsets-topic/state.js';
+import type { ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { describeTransactions } from '../../protocol/schemas/transactions.ts';
+import type { DescribedTransaction } from '../../../metadata/transactions/queries.ts';
+import { Operation } from '../security/access-rules.ts';
+import { defineHandler, type RequestContext } from './shared/handler.ts';
+import { coordinatorErrorOf, readTransactions } from './shared/transactions.ts';
+import { OFFSETS_TOPIC, partitionOfGroup } from '../../../metadata/offsets-topic/state.ts';
 
 type TransactionResponse = ResponseOf<typeof describeTransactions>['transactionStates'][number];
 

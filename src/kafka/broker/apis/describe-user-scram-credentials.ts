@@ -1,11 +1,11 @@
 /** DescribeUserScramCredentials: the users that Kafka's tools have created, with their mechanisms. */
-import type { ResponseOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { describeUserScramCredentials } from '../../protocol/schemas/security.js';
-import { SCRAM_MECHANISMS } from '../../protocol/scram-proof.js';
-import { Operation } from '../security/access-rules.js';
-import { findScramKeys } from '../security/scram-credentials.js';
-import { defineHandler } from './shared/handler.js';
+import type { ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { describeUserScramCredentials } from '../../protocol/schemas/security.ts';
+import { SCRAM_MECHANISMS } from '../../protocol/scram-proof.ts';
+import { Operation } from '../security/access-rules.ts';
+import { findScramKeys } from '../security/scram-credentials.ts';
+import { defineHandler } from './shared/handler.ts';
 
 type Described = ResponseOf<typeof describeUserScramCredentials>['results'][number];
 

@@ -1,15 +1,15 @@
 /** ElectLeaders: preferred and unclean elections. Responds once every running broker knows the new leaders. */
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { electLeaders } from '../../protocol/schemas/administration.js';
-import { needsElection } from '../../../metadata/partitions/elections.js';
-import type { PartitionInfo } from '../../../metadata/model.js';
-import { Operation } from '../security/access-rules.js';
-import { defineHandler } from './shared/handler.js';
-import { errorNumberOf, type Outcome } from './shared/outcome.js';
-import { indexByPartition } from './shared/partition-index.js';
-import { allPartitions, whenChanged } from './shared/topics.js';
-import { standardError } from './shared/kafka-messages.js';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { electLeaders } from '../../protocol/schemas/administration.ts';
+import { needsElection } from '../../../metadata/partitions/elections.ts';
+import type { PartitionInfo } from '../../../metadata/model.ts';
+import { Operation } from '../security/access-rules.ts';
+import { defineHandler } from './shared/handler.ts';
+import { errorNumberOf, type Outcome } from './shared/outcome.ts';
+import { indexByPartition } from './shared/partition-index.ts';
+import { allPartitions, whenChanged } from './shared/topics.ts';
+import { standardError } from './shared/kafka-messages.ts';
 
 /** Indexed by Kafka's numbers. */
 const ELECTIONS = [

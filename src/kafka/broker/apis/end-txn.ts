@@ -2,11 +2,11 @@
  * EndTxn: responds once the available partitions have the outcome, so that a consumer that reads afterwards sees it.
  * As in Kafka, it does not wait for the others.
  */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { endTxn } from '../../protocol/schemas/transactions.js';
-import { Operation } from '../security/access-rules.js';
-import { defineHandler, topLevelError } from './shared/handler.js';
-import { coordinatorErrorOf, proposeToTransaction } from './shared/transactions.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { endTxn } from '../../protocol/schemas/transactions.ts';
+import { Operation } from '../security/access-rules.ts';
+import { defineHandler, topLevelError } from './shared/handler.ts';
+import { coordinatorErrorOf, proposeToTransaction } from './shared/transactions.ts';
 
 /** Since this version, the producer gets its next epoch with each transaction (KIP-890). */
 const RAISES_EPOCHS = 5;

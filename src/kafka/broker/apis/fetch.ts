@@ -1,9 +1,9 @@
 /** Fetch: returns committed messages from an offset on. Waits until there are enough, or until the client's timeout. */
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import type { Request as ReadRequest } from '../../protocol/frames.js';
-import { fetch } from '../../protocol/schemas/records.js';
-import type { Broker } from '../broker.js';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { Request as ReadRequest } from '../../protocol/frames.ts';
+import { fetch } from '../../protocol/schemas/records.ts';
+import type { Broker } from '../broker.ts';
 import {
   CLOSING_EPOCH,
   isIncremental,
@@ -13,11 +13,11 @@ import {
   type FetchSession,
   type SessionPartition,
   type WantedPartition,
-} from '../fetch-sessions.js';
-import { brokerSetting } from '../settings/catalog.js';
-import type { PartitionKey } from '../log/partition-state.js';
-import { allowEveryone, defineHandler, type Exchange } from './shared/handler.js';
-import { endpointsFor } from './shared/leader-hints.js';
+} from '../fetch-sessions.ts';
+import { brokerSetting } from '../settings/catalog.ts';
+import type { PartitionKey } from '../log/partition-state.ts';
+import { allowEveryone, defineHandler, type Exchange } from './shared/handler.ts';
+import { endpointsFor } from './shared/leader-hints.ts';
 import {
   carryOut,
   countRead,
@@ -26,8 +26,8 @@ import {
   sendsElsewhere,
   type PartitionResponse,
   type PlannedRead,
-} from './shared/partition-reads.js';
-import { READ_COMMITTED, USES_IDS } from './shared/topics.js';
+} from './shared/partition-reads.ts';
+import { READ_COMMITTED, USES_IDS } from './shared/topics.ts';
 
 type Request = RequestOf<typeof fetch>;
 type Response = ResponseOf<typeof fetch>;

@@ -1,11 +1,11 @@
 /** FindCoordinator: the broker for a consumer group or a transactional id. */
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { findCoordinator } from '../../protocol/schemas/groups.js';
-import { COORDINATOR_KINDS } from '../../../metadata/settings/resource-settings.js';
-import { Operation } from '../security/access-rules.js';
-import { addressOf } from './shared/brokers.js';
-import { defineHandler } from './shared/handler.js';
-import { standardError } from './shared/kafka-messages.js';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { findCoordinator } from '../../protocol/schemas/groups.ts';
+import { COORDINATOR_KINDS } from '../../../metadata/settings/resource-settings.ts';
+import { Operation } from '../security/access-rules.ts';
+import { addressOf } from './shared/brokers.ts';
+import { defineHandler } from './shared/handler.ts';
+import { standardError } from './shared/kafka-messages.ts';
 
 /**
  * The key types for coordinators of transactions, and of the state of share groups, which only Kafka's brokers ask for.

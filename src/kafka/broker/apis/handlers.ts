@@ -1,8 +1,8 @@
 /** The handlers and schemas of `list.ts`, by the key of their API. */
-import * as list from './list.js';
-import type { Api } from '../../protocol/api.js';
-import { apiVersionsHandler } from './api-versions.js';
-import type { Handler } from './shared/handler.js';
+import * as list from './list.ts';
+import type { Api } from '../../protocol/api.ts';
+import { apiVersionsHandler } from './api-versions.ts';
+import type { Handler } from './shared/handler.ts';
 
 const listed = Object.values(list);
 const all = [...listed, apiVersionsHandler(listed)].sort((a, b) => a.api.key - b.api.key);

@@ -1,8 +1,8 @@
 /** Heartbeat: a member of a classic group keeps its session, and learns of a rebalance. */
-import { heartbeat } from '../../protocol/schemas/groups.js';
-import { Operation } from '../security/access-rules.js';
-import { callAsMember, callWithClaims, instanceOf, refuseGroup, type Callback } from './shared/groups.js';
-import { defineHandler, topLevelError } from './shared/handler.js';
+import { heartbeat } from '../../protocol/schemas/groups.ts';
+import { Operation } from '../security/access-rules.ts';
+import { callAsMember, callWithClaims, instanceOf, refuseGroup, type Callback } from './shared/groups.ts';
+import { defineHandler, topLevelError } from './shared/handler.ts';
 
 export const heartbeatHandler = defineHandler({
   api: heartbeat,

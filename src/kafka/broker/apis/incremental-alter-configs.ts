@@ -1,11 +1,11 @@
 /** IncrementalAlterConfigs: changes the listed settings, and keeps the others. */
-import { must } from '../../../base/errors/assert.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { incrementalAlterConfigs } from '../../protocol/schemas/administration.js';
-import { Operation } from '../security/access-rules.js';
-import { alterResources, authorizeResource } from './shared/config-resources.js';
-import { defineHandler } from './shared/handler.js';
-import { standardError } from './shared/kafka-messages.js';
+import { must } from '../../../base/errors/assert.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { incrementalAlterConfigs } from '../../protocol/schemas/administration.ts';
+import { Operation } from '../security/access-rules.ts';
+import { alterResources, authorizeResource } from './shared/config-resources.ts';
+import { defineHandler } from './shared/handler.ts';
+import { standardError } from './shared/kafka-messages.ts';
 
 const OPERATIONS = ['set', 'delete', 'append', 'subtract'] as const;
 

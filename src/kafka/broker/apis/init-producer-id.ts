@@ -1,11 +1,11 @@
 /** InitProducerId: assigns a producer id to each idempotent producer. */
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { initProducerId } from '../../protocol/schemas/records.js';
-import { brokerSetting } from '../settings/catalog.js';
-import { refusesLikeKafka } from '../findings/findings.js';
-import { Operation } from '../security/access-rules.js';
-import { defineHandler, type Exchange } from './shared/handler.js';
-import { afterEnding, coordinatorErrorOf, fencedErrorOf, proposeToTransaction } from './shared/transactions.js';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { initProducerId } from '../../protocol/schemas/records.ts';
+import { brokerSetting } from '../settings/catalog.ts';
+import { refusesLikeKafka } from '../findings/findings.ts';
+import { Operation } from '../security/access-rules.ts';
+import { defineHandler, type Exchange } from './shared/handler.ts';
+import { afterEnding, coordinatorErrorOf, fencedErrorOf, proposeToTransaction } from './shared/transactions.ts';
 
 export const initProducerIdHandler = defineHandler({
   api: initProducerId,

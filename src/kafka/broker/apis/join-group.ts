@@ -2,23 +2,23 @@
  * JoinGroup. A new member first receives its id, and then joins with it (KIP-394). So a client that disappears in
  * between, or repeats the request because it missed the response, leaves no unused member behind.
  */
-import type { ResponseOf } from '../../protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { joinGroup } from '../../protocol/schemas/groups.js';
-import { bytesToText, textToBytes } from '../../../metadata/groups/bytes-as-text.js';
-import { topicsInBytes } from '../../../metadata/groups/consumer-data.js';
-import type { JoinGroup } from '../../../metadata/groups/operations.js';
-import type { GroupListing, JoinedGroup } from '../../../metadata/groups/queries.js';
-import { MAX_REBALANCE_TIMEOUT_MS, MIN_SESSION_TIMEOUT_MS } from '../../../metadata/limits.js';
-import { brokerSetting } from '../settings/catalog.js';
-import type { Broker } from '../broker.js';
-import { refusesLikeKafka } from '../findings/findings.js';
-import { Operation } from '../security/access-rules.js';
-import { noteJoin } from './shared/advice.js';
-import { callAsMember, callWithClaims, groupErrorOf, instanceOf, refuseGroup, type Callback } from './shared/groups.js';
-import { defineHandler, type Exchange } from './shared/handler.js';
-import { isMadeHere, makeMemberId, senderOf } from './shared/member-ids.js';
-import { noteReason } from './shared/reasons.js';
+import type { ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { joinGroup } from '../../protocol/schemas/groups.ts';
+import { bytesToText, textToBytes } from '../../../metadata/groups/bytes-as-text.ts';
+import { topicsInBytes } from '../../../metadata/groups/consumer-data.ts';
+import type { JoinGroup } from '../../../metadata/groups/operations.ts';
+import type { GroupListing, JoinedGroup } from '../../../metadata/groups/queries.ts';
+import { MAX_REBALANCE_TIMEOUT_MS, MIN_SESSION_TIMEOUT_MS } from '../../../metadata/limits.ts';
+import { brokerSetting } from '../settings/catalog.ts';
+import type { Broker } from '../broker.ts';
+import { refusesLikeKafka } from '../findings/findings.ts';
+import { Operation } from '../security/access-rules.ts';
+import { noteJoin } from './shared/advice.ts';
+import { callAsMember, callWithClaims, groupErrorOf, instanceOf, refuseGroup, type Callback } from './shared/groups.ts';
+import { defineHandler, type Exchange } from './shared/handler.ts';
+import { isMadeHere, makeMemberId, senderOf } from './shared/member-ids.ts';
+import { noteReason } from './shared/reasons.ts';
 
 /** How long a rebalance waits for members that do not specify a time. */
 const DEFAULT_REBALANCE_MS = 60_000;

@@ -1,11 +1,11 @@
 /** LeaveGroup: removes members from a group, by member id or by instance id. */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { leaveGroup } from '../../protocol/schemas/groups.js';
-import type { Removal } from '../../../metadata/groups/operations.js';
-import { Operation } from '../security/access-rules.js';
-import { groupErrorOf, instanceOf, refuseGroup } from './shared/groups.js';
-import { defineHandler, topLevelError } from './shared/handler.js';
-import { noteReason } from './shared/reasons.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { leaveGroup } from '../../protocol/schemas/groups.ts';
+import type { Removal } from '../../../metadata/groups/operations.ts';
+import { Operation } from '../security/access-rules.ts';
+import { groupErrorOf, instanceOf, refuseGroup } from './shared/groups.ts';
+import { defineHandler, topLevelError } from './shared/handler.ts';
+import { noteReason } from './shared/reasons.ts';
 
 const KNOWS_SEVERAL_MEMBERS = 3;
 const KNOWS_REASON = 5;

@@ -1,11 +1,11 @@
 /** ListConfigResources: all topics and brokers, since any of them may have settings, and the groups that have some. */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { listConfigResources } from '../../protocol/schemas/administration.js';
-import { Operation } from '../security/access-rules.js';
-import { BROKER_RESOURCE, GROUP_RESOURCE, refusesTypes, TOPIC_RESOURCE } from './shared/config-resources.js';
-import { defineHandler, topLevelError } from './shared/handler.js';
-import { listedTopics } from './shared/topics.js';
-import { compareCodeUnits } from '../../../metadata/code-units.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { listConfigResources } from '../../protocol/schemas/administration.ts';
+import { Operation } from '../security/access-rules.ts';
+import { BROKER_RESOURCE, GROUP_RESOURCE, refusesTypes, TOPIC_RESOURCE } from './shared/config-resources.ts';
+import { defineHandler, topLevelError } from './shared/handler.ts';
+import { listedTopics } from './shared/topics.ts';
+import { compareCodeUnits } from '../../../metadata/code-units.ts';
 
 export const listConfigResourcesHandler = defineHandler({
   api: listConfigResources,

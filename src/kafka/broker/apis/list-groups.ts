@@ -1,8 +1,8 @@
 /** ListGroups: the groups that this broker coordinates, as far as the client may describe them. */
-import { listGroups } from '../../protocol/schemas/groups.js';
-import { isListedBy } from './shared/brokers.js';
-import { callGroups, stateOf } from './shared/groups.js';
-import { allowEveryone, defineHandler, topLevelError } from './shared/handler.js';
+import { listGroups } from '../../protocol/schemas/groups.ts';
+import { isListedBy } from './shared/brokers.ts';
+import { callGroups, stateOf } from './shared/groups.ts';
+import { allowEveryone, defineHandler, topLevelError } from './shared/handler.ts';
 
 export const listGroupsHandler = defineHandler({
   api: listGroups,

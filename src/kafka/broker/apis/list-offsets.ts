@@ -1,21 +1,21 @@
 /** ListOffsets: the start or the end of a partition, or its first message from a timestamp on. */
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import { MalformedMessage } from '../../protocol/bytes.js';
-import { decompress, UNCOMPRESSED } from '../../protocol/compression.js';
-import { ContentTooLarge } from '../../protocol/decompressed-bytes.js';
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { NO_UUID } from '../../protocol/fields.js';
-import { HEADER_BYTES, readHeader } from '../../protocol/record-batch.js';
-import { checkRecords } from '../../protocol/record-checks.js';
-import { listOffsets } from '../../protocol/schemas/records.js';
-import type { TimedOffset } from '../../protocol/stored-records.js';
-import type { Broker } from '../broker.js';
-import type { Replica } from '../replication/replica.js';
-import { Operation } from '../security/access-rules.js';
-import { refusesLikeKafka } from '../findings/findings.js';
-import { defineHandler, errorForEachPartition, type Exchange } from './shared/handler.js';
-import { findLeaderReplica, READ_COMMITTED } from './shared/topics.js';
-import type { NamedPartition } from '../log/partition-state.js';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import { MalformedMessage } from '../../protocol/bytes.ts';
+import { decompress, UNCOMPRESSED } from '../../protocol/compression.ts';
+import { ContentTooLarge } from '../../protocol/decompressed-bytes.ts';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { NO_UUID } from '../../protocol/fields.ts';
+import { HEADER_BYTES, readHeader } from '../../protocol/record-batch.ts';
+import { checkRecords } from '../../protocol/record-checks.ts';
+import { listOffsets } from '../../protocol/schemas/records.ts';
+import type { TimedOffset } from '../../protocol/stored-records.ts';
+import type { Broker } from '../broker.ts';
+import type { Replica } from '../replication/replica.ts';
+import { Operation } from '../security/access-rules.ts';
+import { refusesLikeKafka } from '../findings/findings.ts';
+import { defineHandler, errorForEachPartition, type Exchange } from './shared/handler.ts';
+import { findLeaderReplica, READ_COMMITTED } from './shared/topics.ts';
+import type { NamedPartition } from '../log/partition-state.ts';
 
 export interface LogEnd extends NamedPartition {
   /** `start`: the log start offset. `written`: the log end offset. Default: the high watermark. */

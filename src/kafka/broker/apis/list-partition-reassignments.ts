@@ -1,10 +1,10 @@
 /** ListPartitionReassignments: the partitions whose replicas are moving. */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { listPartitionReassignments } from '../../protocol/schemas/administration.js';
-import { isReassigning } from '../../../metadata/partitions/reassignment.js';
-import { Operation } from '../security/access-rules.js';
-import { defineHandler } from './shared/handler.js';
-import { allPartitions, replicasOf } from './shared/topics.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { listPartitionReassignments } from '../../protocol/schemas/administration.ts';
+import { isReassigning } from '../../../metadata/partitions/reassignment.ts';
+import { Operation } from '../security/access-rules.ts';
+import { defineHandler } from './shared/handler.ts';
+import { allPartitions, replicasOf } from './shared/topics.ts';
 
 export const listPartitionReassignmentsHandler = defineHandler({
   api: listPartitionReassignments,

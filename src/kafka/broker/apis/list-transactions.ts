@@ -1,10 +1,10 @@
 /** ListTransactions: the transactions that this broker coordinates, as far as the client may describe them. */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { listTransactions } from '../../protocol/schemas/transactions.js';
-import { isTopicPattern, topicPattern } from '../../../metadata/groups/consumer/topic-pattern.js';
-import { isListedBy } from './shared/brokers.js';
-import { allowEveryone, defineHandler, topLevelError } from './shared/handler.js';
-import { readTransactions } from './shared/transactions.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { listTransactions } from '../../protocol/schemas/transactions.ts';
+import { isTopicPattern, topicPattern } from '../../../metadata/groups/consumer/topic-pattern.ts';
+import { isListedBy } from './shared/brokers.ts';
+import { allowEveryone, defineHandler, topLevelError } from './shared/handler.ts';
+import { readTransactions } from './shared/transactions.ts';
 
 const STATES = new Set([
   'Empty',

@@ -2,21 +2,21 @@
  * Metadata: the running brokers, and the topics with their leaders. Topics requested by name are created if this is
  * enabled.
  */
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import { MalformedMessage } from '../../protocol/bytes.js';
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { INTERNAL_TOPICS } from '../../protocol/internal-topics.js';
-import { NO_UUID } from '../../protocol/fields.js';
-import { metadata } from '../../protocol/schemas/cluster.js';
-import { listPartitionsOf, type TopicRecord } from '../../../metadata/image.js';
-import { topicIdOf } from '../../../metadata/topic-id.js';
-import type { Broker } from '../broker.js';
-import { refusesLikeKafka, TOPIC_BEING_CREATED } from '../findings/findings.js';
-import { Operation } from '../security/access-rules.js';
-import { addressOf, defaultPartitions, defaultReplicationFactor, runningBrokers } from './shared/brokers.js';
-import { defineHandler, type Exchange, type RequestContext } from './shared/handler.js';
-import { PartitionReservation } from './shared/partition-limits.js';
-import { onceEach } from './shared/repeated-entries.js';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import { MalformedMessage } from '../../protocol/bytes.ts';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { INTERNAL_TOPICS } from '../../protocol/internal-topics.ts';
+import { NO_UUID } from '../../protocol/fields.ts';
+import { metadata } from '../../protocol/schemas/cluster.ts';
+import { listPartitionsOf, type TopicRecord } from '../../../metadata/image.ts';
+import { topicIdOf } from '../../../metadata/topic-id.ts';
+import type { Broker } from '../broker.ts';
+import { refusesLikeKafka, TOPIC_BEING_CREATED } from '../findings/findings.ts';
+import { Operation } from '../security/access-rules.ts';
+import { addressOf, defaultPartitions, defaultReplicationFactor, runningBrokers } from './shared/brokers.ts';
+import { defineHandler, type Exchange, type RequestContext } from './shared/handler.ts';
+import { PartitionReservation } from './shared/partition-limits.ts';
+import { onceEach } from './shared/repeated-entries.ts';
 import {
   describePartition,
   errorOfName,
@@ -25,7 +25,7 @@ import {
   listedTopics,
   TOPIC_NAME,
   visibleTopics,
-} from './shared/topics.js';
+} from './shared/topics.ts';
 
 type Request = RequestOf<typeof metadata>;
 type Response = ResponseOf<typeof metadata>;

@@ -3,13 +3,13 @@
  * release by its API list. They respond like a Kafka without a delegation token secret, with one log directory per
  * broker and with static voters. A request succeeds only if it changes nothing.
  */
-import type { Api, RequestOf } from '../../protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { NO_UUID } from '../../protocol/fields.js';
-import * as schemas from '../../protocol/schemas/operators.js';
-import { streamsGroupTopologyDescriptionUpdate } from '../../protocol/schemas/streams-groups.js';
-import { releaseOf } from '../../protocol/releases.js';
-import { Operation } from '../security/access-rules.js';
+import type { Api, RequestOf } from '../../protocol/api.ts';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { NO_UUID } from '../../protocol/fields.ts';
+import * as schemas from '../../protocol/schemas/operators.ts';
+import { streamsGroupTopologyDescriptionUpdate } from '../../protocol/schemas/streams-groups.ts';
+import { releaseOf } from '../../protocol/releases.ts';
+import { Operation } from '../security/access-rules.ts';
 import {
   allowEveryone,
   defineHandler,
@@ -17,9 +17,9 @@ import {
   type Exchange,
   type Handler,
   type RequestContext,
-} from './shared/handler.js';
-import { mergeTopics } from './shared/repeated-entries.js';
-import { findLeaderReplica, isUnknownPartition } from './shared/topics.js';
+} from './shared/handler.ts';
+import { mergeTopics } from './shared/repeated-entries.ts';
+import { findLeaderReplica, isUnknownPartition } from './shared/topics.ts';
 
 type Refusal = readonly [errorCode: ErrorNumber, errorMessage: string];
 

@@ -1,15 +1,15 @@
 /** OffsetCommit: stores the offsets of a consumer group. */
-import type { ErrorValue } from '../../../base/errors/errors.js';
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { NO_UUID } from '../../protocol/fields.js';
-import { offsetCommit } from '../../protocol/schemas/groups.js';
-import type { RefusedOffset } from '../../../metadata/groups/operations.js';
-import { Operation } from '../security/access-rules.js';
-import { isWrongCoordinator } from './shared/brokers.js';
-import { callAsMember, callWithClaims, instanceOf, type Callback } from './shared/groups.js';
-import { defineHandler, errorForEachPartition } from './shared/handler.js';
-import { readCommit } from './shared/offset-commits.js';
-import { refusesOffsetsInZooKeeper } from './shared/old-versions.js';
+import type { ErrorValue } from '../../../base/errors/errors.ts';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { NO_UUID } from '../../protocol/fields.ts';
+import { offsetCommit } from '../../protocol/schemas/groups.ts';
+import type { RefusedOffset } from '../../../metadata/groups/operations.ts';
+import { Operation } from '../security/access-rules.ts';
+import { isWrongCoordinator } from './shared/brokers.ts';
+import { callAsMember, callWithClaims, instanceOf, type Callback } from './shared/groups.ts';
+import { defineHandler, errorForEachPartition } from './shared/handler.ts';
+import { readCommit } from './shared/offset-commits.ts';
+import { refusesOffsetsInZooKeeper } from './shared/old-versions.ts';
 
 /** From this version on, clients know the error for a missing group. Older ones get ILLEGAL_GENERATION. */
 const KNOWS_MISSING_GROUPS = 9;

@@ -1,12 +1,12 @@
 /** OffsetDelete: deletes committed offsets of topics that the group does not read. */
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { offsetDelete } from '../../protocol/schemas/groups.js';
-import { CONSUMER_TYPE } from '../../../metadata/groups/migration.js';
-import { refusesLikeKafka } from '../findings/findings.js';
-import { Operation } from '../security/access-rules.js';
-import { callGroups, refuseGroup } from './shared/groups.js';
-import { defineHandler, topLevelError, type RequestContext } from './shared/handler.js';
-import { mapConcurrently } from './shared/map-concurrently.js';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { offsetDelete } from '../../protocol/schemas/groups.ts';
+import { CONSUMER_TYPE } from '../../../metadata/groups/migration.ts';
+import { refusesLikeKafka } from '../findings/findings.ts';
+import { Operation } from '../security/access-rules.ts';
+import { callGroups, refuseGroup } from './shared/groups.ts';
+import { defineHandler, topLevelError, type RequestContext } from './shared/handler.ts';
+import { mapConcurrently } from './shared/map-concurrently.ts';
 
 export const offsetDeleteHandler = defineHandler({
   api: offsetDelete,

@@ -1,10 +1,10 @@
 /** OffsetForLeaderEpoch: where a leader epoch ends. With it, a consumer finds out whether the log was truncated. */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { NO_UUID } from '../../protocol/fields.js';
-import { offsetForLeaderEpoch } from '../../protocol/schemas/records.js';
-import { Operation } from '../security/access-rules.js';
-import { defineHandler } from './shared/handler.js';
-import { findLeaderReplica } from './shared/topics.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { NO_UUID } from '../../protocol/fields.ts';
+import { offsetForLeaderEpoch } from '../../protocol/schemas/records.ts';
+import { Operation } from '../security/access-rules.ts';
+import { defineHandler } from './shared/handler.ts';
+import { findLeaderReplica } from './shared/topics.ts';
 
 export const offsetForLeaderEpochHandler = defineHandler({
   api: offsetForLeaderEpoch,

@@ -1,22 +1,22 @@
 /** Produce: appends a batch to each partition, and responds once as many replicas have it as the client requested. */
-import { must } from '../../../base/errors/assert.js';
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import { CODECS, ZSTD } from '../../protocol/compression.js';
-import { ErrorCode, errorName, type ErrorNumber } from '../../protocol/error-codes.js';
-import type { Request } from '../../protocol/frames.js';
-import { compressionOf, HEADER_BYTES, onlyBatchIn, readHeader, sizeOfBatch } from '../../protocol/record-batch.js';
-import { produce } from '../../protocol/schemas/records.js';
-import type { Broker } from '../broker.js';
-import { WRITE_RATE } from '../client-quotas.js';
-import { withHint } from '../findings/error-hints.js';
-import { refusesLikeKafka } from '../findings/findings.js';
-import { validateBatch, type Refusal } from '../log/log-validator.js';
-import type { Appended } from '../replication/leadership.js';
-import { Operation } from '../security/access-rules.js';
-import { noteWrite } from './shared/advice.js';
-import { confirmBatch, isHeldUp, needsConfirmation } from './shared/first-batches.js';
-import { defineHandler, type Exchange } from './shared/handler.js';
-import { currentLeaderOf, endpointsFor } from './shared/leader-hints.js';
+import { must } from '../../../base/errors/assert.ts';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import { CODECS, ZSTD } from '../../protocol/compression.ts';
+import { ErrorCode, errorName, type ErrorNumber } from '../../protocol/error-codes.ts';
+import type { Request } from '../../protocol/frames.ts';
+import { compressionOf, HEADER_BYTES, onlyBatchIn, readHeader, sizeOfBatch } from '../../protocol/record-batch.ts';
+import { produce } from '../../protocol/schemas/records.ts';
+import type { Broker } from '../broker.ts';
+import { WRITE_RATE } from '../client-quotas.ts';
+import { withHint } from '../findings/error-hints.ts';
+import { refusesLikeKafka } from '../findings/findings.ts';
+import { validateBatch, type Refusal } from '../log/log-validator.ts';
+import type { Appended } from '../replication/leadership.ts';
+import { Operation } from '../security/access-rules.ts';
+import { noteWrite } from './shared/advice.ts';
+import { confirmBatch, isHeldUp, needsConfirmation } from './shared/first-batches.ts';
+import { defineHandler, type Exchange } from './shared/handler.ts';
+import { currentLeaderOf, endpointsFor } from './shared/leader-hints.ts';
 import {
   findLeaderReplica,
   findTopic,
@@ -24,7 +24,7 @@ import {
   isUnknownPartition,
   type LeaderReplica,
   type NamedTopic,
-} from './shared/topics.js';
+} from './shared/topics.ts';
 
 type ProduceExchange = Exchange<typeof produce>;
 type Response = ResponseOf<typeof produce>;

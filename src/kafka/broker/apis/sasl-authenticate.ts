@@ -1,7 +1,7 @@
 /** SaslAuthenticate of a client that needs no authentication, or has completed it. `SaslSession` handles the others. */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { saslAuthenticate } from '../../protocol/schemas/authentication.js';
-import { allowEveryone, defineHandler, topLevelError } from './shared/handler.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { saslAuthenticate } from '../../protocol/schemas/authentication.ts';
+import { allowEveryone, defineHandler, topLevelError } from './shared/handler.ts';
 
 export const saslAuthenticateHandler = defineHandler({
   api: saslAuthenticate,

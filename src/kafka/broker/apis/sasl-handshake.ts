@@ -1,7 +1,7 @@
 /** SaslHandshake of a client that needs no authentication, or has completed it. `SaslSession` handles the others. */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { saslHandshake } from '../../protocol/schemas/authentication.js';
-import { allowEveryone, defineHandler, topLevelError } from './shared/handler.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { saslHandshake } from '../../protocol/schemas/authentication.ts';
+import { allowEveryone, defineHandler, topLevelError } from './shared/handler.ts';
 
 export const saslHandshakeHandler = defineHandler({
   api: saslHandshake,

@@ -1,8 +1,8 @@
 /** ShareAcknowledge: a share group member accepts, releases or rejects acquired messages, or renews their locks. */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { shareAcknowledge } from '../../protocol/schemas/share-records.js';
-import { acknowledge, authorizeMember, memberOf, partitionsIn, responseOf } from './shared/acknowledgements.js';
-import { defineHandler, topLevelError } from './shared/handler.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { shareAcknowledge } from '../../protocol/schemas/share-records.ts';
+import { acknowledge, authorizeMember, memberOf, partitionsIn, responseOf } from './shared/acknowledgements.ts';
+import { defineHandler, topLevelError } from './shared/handler.ts';
 
 export const shareAcknowledgeHandler = defineHandler({
   api: shareAcknowledge,

@@ -1,10 +1,10 @@
 /** ShareFetch: applies a member's acknowledgements, and locks further messages for it. Waits until there are some. */
-import type { RequestOf } from '../../protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { shareFetch } from '../../protocol/schemas/share-records.js';
-import { acquireFrom, readableBytes, type Taken } from '../share/acquiring.js';
-import type { SharePartition } from '../share/share-partitions.js';
-import { CLOSING_EPOCH, OPENING_EPOCH, type SharedPartition, type ShareSession } from '../share/share-sessions.js';
+import type { RequestOf } from '../../protocol/api.ts';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { shareFetch } from '../../protocol/schemas/share-records.ts';
+import { acquireFrom, readableBytes, type Taken } from '../share/acquiring.ts';
+import type { SharePartition } from '../share/share-partitions.ts';
+import { CLOSING_EPOCH, OPENING_EPOCH, type SharedPartition, type ShareSession } from '../share/share-sessions.ts';
 import {
   acknowledge,
   authorizeMember,
@@ -13,10 +13,10 @@ import {
   partitionsIn,
   responseOf,
   type PartitionOutcome,
-} from './shared/acknowledgements.js';
-import { defineHandler, topLevelError, type Exchange } from './shared/handler.js';
-import { mapConcurrently } from './shared/map-concurrently.js';
-import { countRead } from './shared/partition-reads.js';
+} from './shared/acknowledgements.ts';
+import { defineHandler, topLevelError, type Exchange } from './shared/handler.ts';
+import { mapConcurrently } from './shared/map-concurrently.ts';
+import { countRead } from './shared/partition-reads.ts';
 
 type FetchExchange = Exchange<typeof shareFetch>;
 type Fetched = PartitionOutcome & Taken;

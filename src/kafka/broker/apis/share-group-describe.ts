@@ -1,14 +1,14 @@
 /** ShareGroupDescribe: the members and assignments of share groups (KIP-932). */
-import type { ResponseOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { shareGroupDescribe } from '../../protocol/schemas/share-groups.js';
-import { NEW_CONSUMER } from '../../../metadata/groups/consumer/consumer-groups.js';
-import type { GroupDescription } from '../../../metadata/groups/queries.js';
-import { Operation } from '../security/access-rules.js';
-import { describeGroups } from './shared/describe-groups.js';
-import { namedAssignment } from './shared/groups.js';
-import { defineHandler, type RequestContext } from './shared/handler.js';
-import { clientOf } from './shared/member-ids.js';
+import type { ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { shareGroupDescribe } from '../../protocol/schemas/share-groups.ts';
+import { NEW_CONSUMER } from '../../../metadata/groups/consumer/consumer-groups.ts';
+import type { GroupDescription } from '../../../metadata/groups/queries.ts';
+import { Operation } from '../security/access-rules.ts';
+import { describeGroups } from './shared/describe-groups.ts';
+import { namedAssignment } from './shared/groups.ts';
+import { defineHandler, type RequestContext } from './shared/handler.ts';
+import { clientOf } from './shared/member-ids.ts';
 
 type DescribedGroup = ResponseOf<typeof shareGroupDescribe>['groups'][number];
 

@@ -1,15 +1,15 @@
 /** ShareGroupHeartbeat: a member of a share group (KIP-932) joins, gets its assignment, or leaves. */
-import type { RequestOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { shareGroupHeartbeat } from '../../protocol/schemas/share-groups.js';
-import type { ConsumerHeartbeat } from '../../../metadata/groups/operations.js';
-import { MIN_SESSION_TIMEOUT_MS } from '../../../metadata/limits.js';
-import { Operation } from '../security/access-rules.js';
-import { groupSetting } from '../settings/group-settings.js';
-import { isWrongCoordinator } from './shared/brokers.js';
-import { callGroups } from './shared/groups.js';
-import { defineHandler, topLevelError, type Exchange } from './shared/handler.js';
-import { senderOf } from './shared/member-ids.js';
+import type { RequestOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { shareGroupHeartbeat } from '../../protocol/schemas/share-groups.ts';
+import type { ConsumerHeartbeat } from '../../../metadata/groups/operations.ts';
+import { MIN_SESSION_TIMEOUT_MS } from '../../../metadata/limits.ts';
+import { Operation } from '../security/access-rules.ts';
+import { groupSetting } from '../settings/group-settings.ts';
+import { isWrongCoordinator } from './shared/brokers.ts';
+import { callGroups } from './shared/groups.ts';
+import { defineHandler, topLevelError, type Exchange } from './shared/handler.ts';
+import { senderOf } from './shared/member-ids.ts';
 
 /** The length of a UUID with dashes. */
 const MAX_MEMBER_ID_LENGTH = 36;

@@ -1,24 +1,24 @@
 /**
  * DescribeShareGroupOffsets, AlterShareGroupOffsets and DeleteShareGroupOffsets: where a share group begins to read.
  */
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { NO_UUID } from '../../protocol/fields.js';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { NO_UUID } from '../../protocol/fields.ts';
 import {
   alterShareGroupOffsets,
   deleteShareGroupOffsets,
   describeShareGroupOffsets,
-} from '../../protocol/schemas/share-records.js';
-import type { GroupDescription, GroupQueryValue } from '../../../metadata/groups/queries.js';
-import type { ShareStateOperationData } from '../../../metadata/groups/share/state-operations.js';
-import { topicIdOf } from '../../../metadata/topic-id.js';
-import type { Broker } from '../broker.js';
-import { Operation } from '../security/access-rules.js';
-import { callGroups, groupErrorOf, refuseGroup } from './shared/groups.js';
-import { defineHandler, topLevelError, type RequestContext } from './shared/handler.js';
-import { mapConcurrently } from './shared/map-concurrently.js';
-import { indexByPartition } from './shared/partition-index.js';
-import { onceEach } from './shared/repeated-entries.js';
+} from '../../protocol/schemas/share-records.ts';
+import type { GroupDescription, GroupQueryValue } from '../../../metadata/groups/queries.ts';
+import type { ShareStateOperationData } from '../../../metadata/groups/share/state-operations.ts';
+import { topicIdOf } from '../../../metadata/topic-id.ts';
+import type { Broker } from '../broker.ts';
+import { Operation } from '../security/access-rules.ts';
+import { callGroups, groupErrorOf, refuseGroup } from './shared/groups.ts';
+import { defineHandler, topLevelError, type RequestContext } from './shared/handler.ts';
+import { mapConcurrently } from './shared/map-concurrently.ts';
+import { indexByPartition } from './shared/partition-index.ts';
+import { onceEach } from './shared/repeated-entries.ts';
 
 type AskedGroup = RequestOf<typeof describeShareGroupOffsets>['groups'][number];
 type DescribedGroup = ResponseOf<typeof describeShareGroupOffsets>['groups'][number];

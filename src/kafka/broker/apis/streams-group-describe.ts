@@ -1,18 +1,18 @@
 /** StreamsGroupDescribe: the topology, members and tasks of streams groups (KIP-1071). */
-import type { ResponseOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { streamsGroupDescribe } from '../../protocol/schemas/streams-groups.js';
-import { compareCodeUnits } from '../../../metadata/code-units.js';
-import type { GroupDescription, GroupMemberDescription } from '../../../metadata/groups/queries.js';
-import type { InternalTopic, StreamsState } from '../../../metadata/groups/streams/model.js';
-import type { Broker } from '../broker.js';
-import { Operation } from '../security/access-rules.js';
-import { hasStreamsProtocol } from '../settings/consumer-protocol.js';
-import { describeGroups } from './shared/describe-groups.js';
-import { stateOf } from './shared/groups.js';
-import { defineHandler, type Exchange } from './shared/handler.js';
-import { clientOf } from './shared/member-ids.js';
-import { topicsOf } from './shared/streams-requests.js';
+import type { ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { streamsGroupDescribe } from '../../protocol/schemas/streams-groups.ts';
+import { compareCodeUnits } from '../../../metadata/code-units.ts';
+import type { GroupDescription, GroupMemberDescription } from '../../../metadata/groups/queries.ts';
+import type { InternalTopic, StreamsState } from '../../../metadata/groups/streams/model.ts';
+import type { Broker } from '../broker.ts';
+import { Operation } from '../security/access-rules.ts';
+import { hasStreamsProtocol } from '../settings/consumer-protocol.ts';
+import { describeGroups } from './shared/describe-groups.ts';
+import { stateOf } from './shared/groups.ts';
+import { defineHandler, type Exchange } from './shared/handler.ts';
+import { clientOf } from './shared/member-ids.ts';
+import { topicsOf } from './shared/streams-requests.ts';
 
 type DescribedGroup = ResponseOf<typeof streamsGroupDescribe>['groups'][number];
 

@@ -1,20 +1,20 @@
 /** StreamsGroupHeartbeat: a thread of Kafka Streams joins with its topology, gets its tasks, or leaves (KIP-1071). */
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { streamsGroupHeartbeat } from '../../protocol/schemas/streams-groups.js';
-import type { StreamsHeartbeat } from '../../../metadata/groups/operations.js';
-import { Status, type InternalTopic, type StreamsHeartbeatAnswer } from '../../../metadata/groups/streams/model.js';
-import { MIN_SESSION_TIMEOUT_MS } from '../../../metadata/limits.js';
-import type { Broker } from '../broker.js';
-import { Operation } from '../security/access-rules.js';
-import { hasStreamsProtocol } from '../settings/consumer-protocol.js';
-import { groupSetting, isGroupSettingGiven } from '../settings/group-settings.js';
-import { createTopicsFor } from './create-topics.js';
-import { isWrongCoordinator } from './shared/brokers.js';
-import { callAsMember, callWithClaims, type Callback } from './shared/groups.js';
-import { defineHandler, topLevelError, type Exchange } from './shared/handler.js';
-import { senderOf } from './shared/member-ids.js';
-import { problemOfRequest, topicsOf, topologyOf } from './shared/streams-requests.js';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { streamsGroupHeartbeat } from '../../protocol/schemas/streams-groups.ts';
+import type { StreamsHeartbeat } from '../../../metadata/groups/operations.ts';
+import { Status, type InternalTopic, type StreamsHeartbeatAnswer } from '../../../metadata/groups/streams/model.ts';
+import { MIN_SESSION_TIMEOUT_MS } from '../../../metadata/limits.ts';
+import type { Broker } from '../broker.ts';
+import { Operation } from '../security/access-rules.ts';
+import { hasStreamsProtocol } from '../settings/consumer-protocol.ts';
+import { groupSetting, isGroupSettingGiven } from '../settings/group-settings.ts';
+import { createTopicsFor } from './create-topics.ts';
+import { isWrongCoordinator } from './shared/brokers.ts';
+import { callAsMember, callWithClaims, type Callback } from './shared/groups.ts';
+import { defineHandler, topLevelError, type Exchange } from './shared/handler.ts';
+import { senderOf } from './shared/member-ids.ts';
+import { problemOfRequest, topicsOf, topologyOf } from './shared/streams-requests.ts';
 
 type Heartbeat = Exchange<typeof streamsGroupHeartbeat>;
 type Request = RequestOf<typeof streamsGroupHeartbeat>;

@@ -1,11 +1,11 @@
 /** SyncGroup: the group's leader sends the assignments, and every member receives its own. */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { syncGroup } from '../../protocol/schemas/groups.js';
-import { bytesToText, textToBytes } from '../../../metadata/groups/bytes-as-text.js';
-import { refusesLikeKafka } from '../findings/findings.js';
-import { Operation } from '../security/access-rules.js';
-import { callAsMember, callWithClaims, instanceOf, refuseGroup, type Callback } from './shared/groups.js';
-import { defineHandler, topLevelError, type Exchange } from './shared/handler.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { syncGroup } from '../../protocol/schemas/groups.ts';
+import { bytesToText, textToBytes } from '../../../metadata/groups/bytes-as-text.ts';
+import { refusesLikeKafka } from '../findings/findings.ts';
+import { Operation } from '../security/access-rules.ts';
+import { callAsMember, callWithClaims, instanceOf, refuseGroup, type Callback } from './shared/groups.ts';
+import { defineHandler, topLevelError, type Exchange } from './shared/handler.ts';
 
 /** Must be shorter than the request timeout of Kafka's consumers. */
 const MAX_SYNC_WAIT_MS = 30_000;

@@ -1,13 +1,13 @@
 /** TxnOffsetCommit: stores offsets that take effect when the transaction commits. */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { txnOffsetCommit } from '../../protocol/schemas/transactions.js';
-import type { AddOffsetsToTransaction, TransactionOperationValue } from '../../../metadata/transactions/operations.js';
-import { refusesLikeKafka } from '../findings/findings.js';
-import { Operation } from '../security/access-rules.js';
-import { callAsMember, instanceOf, refuseGroup, type Callback } from './shared/groups.js';
-import { defineHandler, errorForEachPartition, type RequestContext } from './shared/handler.js';
-import { readCommit } from './shared/offset-commits.js';
-import { addToTransaction, proposeToTransaction } from './shared/transactions.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { txnOffsetCommit } from '../../protocol/schemas/transactions.ts';
+import type { AddOffsetsToTransaction, TransactionOperationValue } from '../../../metadata/transactions/operations.ts';
+import { refusesLikeKafka } from '../findings/findings.ts';
+import { Operation } from '../security/access-rules.ts';
+import { callAsMember, instanceOf, refuseGroup, type Callback } from './shared/groups.ts';
+import { defineHandler, errorForEachPartition, type RequestContext } from './shared/handler.ts';
+import { readCommit } from './shared/offset-commits.ts';
+import { addToTransaction, proposeToTransaction } from './shared/transactions.ts';
 
 type Refused = TransactionOperationValue['add_offsets_to_transaction'];
 

@@ -1,5 +1,5 @@
 /** A broker's record of each connection, in the form that waits and reports receive. Times are in Unix ms. */
-import type { NamedPartition } from '../log/partition-state.js';
+import type { NamedPartition } from '../log/partition-state.ts';
 
 export interface Activity {
   readonly connections: readonly ConnectionRecord[];

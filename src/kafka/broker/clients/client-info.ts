@@ -2,8 +2,8 @@
  * What is known about the Kafka clients of a cluster. Kafka's protocol has no identity of a client, so connections
  * count as one client if they have the same client id, host, listener, principal and software.
  */
-import { compareCodeUnits } from '../../../metadata/code-units.js';
-import { setNewest } from '../../../base/collections/recent-map.js';
+import { compareCodeUnits } from '../../../metadata/code-units.ts';
+import { setNewest } from '../../../base/collections/recent-map.ts';
 
 export interface ClientError {
   /** When the error last occurred, in milliseconds since the Unix epoch. */

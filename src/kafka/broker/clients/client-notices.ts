@@ -1,6 +1,6 @@
 /** Connection events that a broker sends to the host immediately, since they must outlive the broker. Types only. */
-import type { Membership } from './activity.js';
-import type { ClientInfo } from './client-info.js';
+import type { Membership } from './activity.ts';
+import type { ClientInfo } from './client-info.ts';
 
 /**
  * What a client can use. Requests that only describe or administer a resource do not count as using it. `output` also

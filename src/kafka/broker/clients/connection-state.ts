@@ -2,25 +2,25 @@
  * The state of one connection: its client, group memberships, transaction, traffic and errors. It is updated on every
  * request, so updates only set fields. `connections.ts` builds the views.
  */
-import { setNewest } from '../../../base/collections/recent-map.js';
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import { ErrorCode, errorName } from '../../protocol/error-codes.js';
-import { EPOCH_HEARTBEATS, JOINING_APIS, MEMBER_APIS } from '../../protocol/member-apis.js';
-import type { apiVersions, metadata } from '../../protocol/schemas/cluster.js';
-import type { offsetCommit, syncGroup } from '../../protocol/schemas/groups.js';
-import type { fetch, produce } from '../../protocol/schemas/records.js';
-import type { Broker } from '../broker.js';
-import type { ReceivedRequest } from '../connection/dispatch.js';
-import type { Connection } from '../connection/observer.js';
-import { truncateString } from '../findings/truncate-string.js';
-import type { LastWrite, LookUp, Membership, PartialSubscription, Sync } from './activity.js';
-import { MAX_NAMES, RecentErrors, type RecordedError, type ClientInfo } from './client-info.js';
-import type { ClientNotice, UseKind } from './client-notices.js';
-import type { ConsumerStarts } from './consumer-starts.js';
-import type { ReceivedFetch } from './fetch-positions.js';
-import { infoOf, PartitionRecords, type NamedTopic } from './partition-records.js';
-import { findErrors } from './response-errors.js';
-import type { RefusalCause } from '../connection/connection.js';
+import { setNewest } from '../../../base/collections/recent-map.ts';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
+import { EPOCH_HEARTBEATS, JOINING_APIS, MEMBER_APIS } from '../../protocol/member-apis.ts';
+import type { apiVersions, metadata } from '../../protocol/schemas/cluster.ts';
+import type { offsetCommit, syncGroup } from '../../protocol/schemas/groups.ts';
+import type { fetch, produce } from '../../protocol/schemas/records.ts';
+import type { Broker } from '../broker.ts';
+import type { ReceivedRequest } from '../connection/dispatch.ts';
+import type { Connection } from '../connection/observer.ts';
+import { truncateString } from '../findings/truncate-string.ts';
+import type { LastWrite, LookUp, Membership, PartialSubscription, Sync } from './activity.ts';
+import { MAX_NAMES, RecentErrors, type RecordedError, type ClientInfo } from './client-info.ts';
+import type { ClientNotice, UseKind } from './client-notices.ts';
+import type { ConsumerStarts } from './consumer-starts.ts';
+import type { ReceivedFetch } from './fetch-positions.ts';
+import { infoOf, PartitionRecords, type NamedTopic } from './partition-records.ts';
+import { findErrors } from './response-errors.ts';
+import type { RefusalCause } from '../connection/connection.ts';
 
 const MAX_GROUPS = 1_000;
 const MAX_USED_NAMES = 100_000;

@@ -1,21 +1,21 @@
 /** Keeps a `ConnectionState` for each connection of a broker, and builds views of them. It never changes a response. */
-import { setNewest } from '../../../base/collections/recent-map.js';
-import type { ResponseOf } from '../../protocol/api.js';
-import { listOffsets } from '../../protocol/schemas/records.js';
-import { compareCodeUnits } from '../../../metadata/code-units.js';
-import type { Broker } from '../broker.js';
-import type { ReceivedRequest } from '../connection/dispatch.js';
-import type { ConnectionObserver } from '../connection/observer.js';
-import { truncateString } from '../findings/truncate-string.js';
-import type { Activity, ConnectionRecord, LastFetch, Membership } from './activity.js';
-import { keyOfClient, MAX_LEFT_CLIENTS, mergeClient, mergeClients, type ClientInfo } from './client-info.js';
-import { ConnectionState, type Origin, type Recorder } from './connection-state.js';
-import { ConsumerStarts } from './consumer-starts.js';
-import { describeFetch } from './fetch-positions.js';
-import type { PartitionKey } from '../log/partition-state.js';
-import type { ReadPosition } from '../shortcuts/former-topics.js';
-import { BACK_OFF_MS } from '../wait-durations.js';
-import type { RefusalCause } from '../connection/connection.js';
+import { setNewest } from '../../../base/collections/recent-map.ts';
+import type { ResponseOf } from '../../protocol/api.ts';
+import { listOffsets } from '../../protocol/schemas/records.ts';
+import { compareCodeUnits } from '../../../metadata/code-units.ts';
+import type { Broker } from '../broker.ts';
+import type { ReceivedRequest } from '../connection/dispatch.ts';
+import type { ConnectionObserver } from '../connection/observer.ts';
+import { truncateString } from '../findings/truncate-string.ts';
+import type { Activity, ConnectionRecord, LastFetch, Membership } from './activity.ts';
+import { keyOfClient, MAX_LEFT_CLIENTS, mergeClient, mergeClients, type ClientInfo } from './client-info.ts';
+import { ConnectionState, type Origin, type Recorder } from './connection-state.ts';
+import { ConsumerStarts } from './consumer-starts.ts';
+import { describeFetch } from './fetch-positions.ts';
+import type { PartitionKey } from '../log/partition-state.ts';
+import type { ReadPosition } from '../shortcuts/former-topics.ts';
+import { BACK_OFF_MS } from '../wait-durations.ts';
+import type { RefusalCause } from '../connection/connection.ts';
 
 /**
  * A connection that closes after this much silence counts as idle: franz-go and kafka-go close one after 20 to 30 idle

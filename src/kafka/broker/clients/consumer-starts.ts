@@ -2,13 +2,13 @@
  * Tracks consumers that looked up a partition's end offset and started reading there. The record outlives the
  * connection, since a test has usually closed its consumers by the time it reports a failure.
  */
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import type { Request } from '../../protocol/frames.js';
-import type { listOffsets } from '../../protocol/schemas/records.js';
-import { partitionId } from '../../../metadata/model.js';
-import { setNewest } from '../../../base/collections/recent-map.js';
-import type { LateStart } from './activity.js';
-import type { NamedPartition } from '../log/partition-state.js';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import type { Request } from '../../protocol/frames.ts';
+import type { listOffsets } from '../../protocol/schemas/records.ts';
+import { partitionId } from '../../../metadata/model.ts';
+import { setNewest } from '../../../base/collections/recent-map.ts';
+import type { LateStart } from './activity.ts';
+import type { NamedPartition } from '../log/partition-state.ts';
 
 const LATEST = -1;
 const MAX_REMEMBERED = 1_000;

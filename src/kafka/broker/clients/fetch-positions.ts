@@ -2,17 +2,17 @@
  * Computes a connection's position in each partition that it reads. A consumer that fetches a partition has established
  * its position, and the fetch offset shows how much it has consumed.
  */
-import type { RequestOf } from '../../protocol/api.js';
-import type { fetch } from '../../protocol/schemas/records.js';
-import { partitionId } from '../../../metadata/model.js';
-import { NAMES_RACK } from '../apis/shared/follower-reads.js';
-import { findTopic } from '../apis/shared/topics.js';
-import type { Broker } from '../broker.js';
-import { isIncremental, wantedIn, type WantedPartition } from '../fetch-sessions.js';
-import type { Replica } from '../replication/replica.js';
-import { skipCleared } from '../shortcuts/cleared-offsets.js';
-import type { LastFetch } from './activity.js';
-import type { PartitionEntry } from './partition-records.js';
+import type { RequestOf } from '../../protocol/api.ts';
+import type { fetch } from '../../protocol/schemas/records.ts';
+import { partitionId } from '../../../metadata/model.ts';
+import { NAMES_RACK } from '../apis/shared/follower-reads.ts';
+import { findTopic } from '../apis/shared/topics.ts';
+import type { Broker } from '../broker.ts';
+import { isIncremental, wantedIn, type WantedPartition } from '../fetch-sessions.ts';
+import type { Replica } from '../replication/replica.ts';
+import { skipCleared } from '../shortcuts/cleared-offsets.ts';
+import type { LastFetch } from './activity.ts';
+import type { PartitionEntry } from './partition-records.ts';
 
 const READ_COMMITTED = 1;
 

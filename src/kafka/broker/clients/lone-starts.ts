@@ -2,13 +2,13 @@
  * Advice of eager brokers: a group has begun with one member, where Apache Kafka would have waited for a second one.
  * The first may then have read messages that the second gets in Kafka.
  */
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import type { Request } from '../../protocol/frames.js';
-import { joinGroup, leaveGroup } from '../../protocol/schemas/groups.js';
-import { setNewest } from '../../../base/collections/recent-map.js';
-import type { Broker } from '../broker.js';
-import type { Connection, ConnectionObserver } from '../connection/observer.js';
-import { nameClient } from '../findings/findings.js';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import type { Request } from '../../protocol/frames.ts';
+import { joinGroup, leaveGroup } from '../../protocol/schemas/groups.ts';
+import { setNewest } from '../../../base/collections/recent-map.ts';
+import type { Broker } from '../broker.ts';
+import type { Connection, ConnectionObserver } from '../connection/observer.ts';
+import { nameClient } from '../findings/findings.ts';
 
 /** The default of `group.initial.rebalance.delay.ms`. */
 const KAFKA_DELAY_MS = 3_000;

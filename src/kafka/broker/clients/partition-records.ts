@@ -1,17 +1,17 @@
 /** What one connection has asked for, written, received and committed in each partition. */
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { NO_UUID } from '../../protocol/fields.js';
-import { messagesIn } from '../../protocol/fetched-messages.js';
-import { readHeader } from '../../protocol/record-batch.js';
-import type { offsetCommit } from '../../protocol/schemas/groups.js';
-import type { fetch, produce } from '../../protocol/schemas/records.js';
-import type { shareFetch } from '../../protocol/schemas/share-records.js';
-import { topicIdOf } from '../../../metadata/topic-id.js';
-import { findTopic } from '../apis/shared/topics.js';
-import type { Broker } from '../broker.js';
-import type { Commit, Delivery, PartitionRecord, Span } from './activity.js';
-import { partitionKey, type PartitionKey } from '../log/partition-state.js';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { NO_UUID } from '../../protocol/fields.ts';
+import { messagesIn } from '../../protocol/fetched-messages.ts';
+import { readHeader } from '../../protocol/record-batch.ts';
+import type { offsetCommit } from '../../protocol/schemas/groups.ts';
+import type { fetch, produce } from '../../protocol/schemas/records.ts';
+import type { shareFetch } from '../../protocol/schemas/share-records.ts';
+import { topicIdOf } from '../../../metadata/topic-id.ts';
+import { findTopic } from '../apis/shared/topics.ts';
+import type { Broker } from '../broker.ts';
+import type { Commit, Delivery, PartitionRecord, Span } from './activity.ts';
+import { partitionKey, type PartitionKey } from '../log/partition-state.ts';
 
 /** The maximum length of each list in a partition's record. */
 const MAX_ENTRIES = 16;

@@ -1,13 +1,13 @@
 /**
  * Finds the errors in a response that a user should know about, with the topic, partition or group that each concerns.
  */
-import { ErrorCode, errorName } from '../../protocol/error-codes.js';
-import { NO_UUID } from '../../protocol/fields.js';
-import type { Request } from '../../protocol/frames.js';
-import type { Broker } from '../broker.js';
-import type { ClientError } from './client-info.js';
-import { truncateString } from '../findings/truncate-string.js';
-import type { Values } from '../connection/dispatch.js';
+import { ErrorCode, errorName } from '../../protocol/error-codes.ts';
+import { NO_UUID } from '../../protocol/fields.ts';
+import type { Request } from '../../protocol/frames.ts';
+import type { Broker } from '../broker.ts';
+import type { ClientError } from './client-info.ts';
+import { truncateString } from '../findings/truncate-string.ts';
+import type { Values } from '../connection/dispatch.ts';
 
 type Subject = Pick<ClientError, 'topic' | 'partition' | 'group'>;
 type FoundError = Subject & Pick<ClientError, 'error' | 'message'>;

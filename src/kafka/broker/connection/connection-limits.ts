@@ -2,11 +2,11 @@
  * Enforces `max.connections` and related limits as Kafka does. A client waits while the broker or listener is full, or
  * while the connection rate is too high. A client whose address has too many connections is disconnected.
  */
-import type { Broker } from '../broker.js';
-import { RateLimiter } from '../rate-limiter.js';
-import { overridesIn } from '../settings/address-limits.js';
-import { isForListener, MAX_INT } from '../settings/catalog.js';
-import type { Connection, ConnectionObserver } from './observer.js';
+import type { Broker } from '../broker.ts';
+import { RateLimiter } from '../rate-limiter.ts';
+import { overridesIn } from '../settings/address-limits.ts';
+import { isForListener, MAX_INT } from '../settings/catalog.ts';
+import type { Connection, ConnectionObserver } from './observer.ts';
 
 /** Kafka delays a connection by at most one window of its quotas. */
 const MAX_DELAY_MS = 1_000;

@@ -4,10 +4,10 @@
  * nothing uses only the memory of one response. Writes that are already waiting together are the exception: they begin
  * together, in their order, and share one round of replication.
  */
-import { MalformedMessage } from '../../protocol/bytes.js';
-import { FrameAssembler } from '../../protocol/frame-assembler.js';
-import { produce } from '../../protocol/schemas/records.js';
-import { RejectedVersion } from '../../protocol/frames.js';
+import { MalformedMessage } from '../../protocol/bytes.ts';
+import { FrameAssembler } from '../../protocol/frame-assembler.ts';
+import { produce } from '../../protocol/schemas/records.ts';
+import { RejectedVersion } from '../../protocol/frames.ts';
 
 /** How much a client may send ahead of the current request. Beyond this, its socket is not read. */
 const MAX_BYTES_AHEAD = 1024 * 1024;

@@ -1,15 +1,15 @@
 /** Authorizes a request, and passes what is allowed of it to the handler of its API. */
-import { must } from '../../../base/errors/assert.js';
-import type { Api } from '../../protocol/api.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import type { Request } from '../../protocol/frames.js';
-import { HANDLERS } from '../apis/handlers.js';
-import { allowEveryone, type Exchange, type Handler } from '../apis/shared/handler.js';
-import type { Broker } from '../broker.js';
-import { releaseOf } from '../../protocol/releases.js';
-import type { Client } from '../security/access-rules.js';
-import { Access } from '../security/access.js';
-import { inKafkaOrder } from './kafka-order.js';
+import { must } from '../../../base/errors/assert.ts';
+import type { Api } from '../../protocol/api.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { Request } from '../../protocol/frames.ts';
+import { HANDLERS } from '../apis/handlers.ts';
+import { allowEveryone, type Exchange, type Handler } from '../apis/shared/handler.ts';
+import type { Broker } from '../broker.ts';
+import { releaseOf } from '../../protocol/releases.ts';
+import type { Client } from '../security/access-rules.ts';
+import { Access } from '../security/access.ts';
+import { inKafkaOrder } from './kafka-order.ts';
 
 export interface ReceivedRequest extends Request {
   /** A request without a client comes from the cluster itself, and needs no permission. */

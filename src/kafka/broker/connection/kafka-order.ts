@@ -3,8 +3,8 @@
  * from which entries Kafka refuses before it handles the rest. Lists that Kafka takes from a hash table stay as they
  * are.
  */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { CLUSTER_METADATA_TOPIC } from '../../../metadata/model.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { CLUSTER_METADATA_TOPIC } from '../../../metadata/model.ts';
 
 type Entry = Readonly<Record<string, unknown>>;
 type Order = (entries: readonly Entry[], request: Entry) => readonly Entry[];

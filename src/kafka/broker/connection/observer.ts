@@ -1,7 +1,7 @@
 /** The hooks through which recorders and fault injection observe client connections. */
-import type { ListenerInfo } from '../endpoints.js';
-import type { ReceivedRequest, Respond } from './dispatch.js';
-import type { RefusalCause } from './connection.js';
+import type { ListenerInfo } from '../endpoints.ts';
+import type { ReceivedRequest, Respond } from './dispatch.ts';
+import type { RefusalCause } from './connection.ts';
 
 export interface Connection {
   /** Unique in the cluster. */

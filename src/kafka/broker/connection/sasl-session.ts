@@ -3,18 +3,18 @@
  * a mechanism, and exchange tokens. Anything else ends the connection, as in Kafka. A login ends with its token, or
  * after `connections.max.reauth.ms`. The client must authenticate again before then (KIP-368).
  */
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import { ByteReader, MalformedMessage } from '../../protocol/bytes.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { framed, writeResponse, type Request, type RequestHeader } from '../../protocol/frames.js';
-import { saslAuthenticate, saslHandshake } from '../../protocol/schemas/authentication.js';
-import { apiVersions } from '../../protocol/schemas/cluster.js';
-import { isValidRequest } from '../apis/api-versions.js';
-import { INVALID_TOKEN, beginExchange, type SaslResponse, type SaslExchange } from '../security/sasl-exchange.js';
-import { WrongCredentials } from '../security/wrong-credentials.js';
-import type { SaslMechanism, SaslUsers } from '../security/sasl-users.js';
-import { ClientRefused, type Authentication, type HandleFrame } from './connection.js';
-import { handlerOf, type Values } from './dispatch.js';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import { ByteReader, MalformedMessage } from '../../protocol/bytes.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { framed, writeResponse, type Request, type RequestHeader } from '../../protocol/frames.ts';
+import { saslAuthenticate, saslHandshake } from '../../protocol/schemas/authentication.ts';
+import { apiVersions } from '../../protocol/schemas/cluster.ts';
+import { isValidRequest } from '../apis/api-versions.ts';
+import { INVALID_TOKEN, beginExchange, type SaslResponse, type SaslExchange } from '../security/sasl-exchange.ts';
+import { WrongCredentials } from '../security/wrong-credentials.ts';
+import type { SaslMechanism, SaslUsers } from '../security/sasl-users.ts';
+import { ClientRefused, type Authentication, type HandleFrame } from './connection.ts';
+import { handlerOf, type Values } from './dispatch.ts';
 
 const MAX_SHOWN = 40;
 /** Kafka treats a sooner reauthentication attempt like one from a client whose session does not expire. */

@@ -1,27 +1,27 @@
 /** Serves one client socket: handles its requests, sends the responses, and decides when to close it. */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { RejectedVersion, readRequest, writeResponse, type Request } from '../../protocol/frames.js';
-import { APIS } from '../apis/handlers.js';
-import { findProduceError, isWrittenAtOnce, wantsResponse } from '../apis/produce.js';
-import { oldestInKafka } from '../apis/shared/old-versions.js';
-import type { Broker } from '../broker.js';
-import { refusesLikeKafka } from '../findings/findings.js';
-import { releaseOf } from '../../protocol/releases.js';
-import { subjectOf } from '../security/certificate-name.js';
-import { NAME_RULES, readNameRules } from '../security/name-rules.js';
-import type { SaslUsers } from '../security/sasl-users.js';
-import { brokerSetting, isForListener, MAX_INT } from '../settings/catalog.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { RejectedVersion, readRequest, writeResponse, type Request } from '../../protocol/frames.ts';
+import { APIS } from '../apis/handlers.ts';
+import { findProduceError, isWrittenAtOnce, wantsResponse } from '../apis/produce.ts';
+import { oldestInKafka } from '../apis/shared/old-versions.ts';
+import type { Broker } from '../broker.ts';
+import { refusesLikeKafka } from '../findings/findings.ts';
+import { releaseOf } from '../../protocol/releases.ts';
+import { subjectOf } from '../security/certificate-name.ts';
+import { NAME_RULES, readNameRules } from '../security/name-rules.ts';
+import type { SaslUsers } from '../security/sasl-users.ts';
+import { brokerSetting, isForListener, MAX_INT } from '../settings/catalog.ts';
 import {
   type RefusalCause,
   ClientConnection,
   ClientRefused,
   type ClientSocket,
   type HandleFrame,
-} from './connection.js';
-import { dispatch, listIn, type ReceivedRequest, type Values } from './dispatch.js';
-import type { ExceptionGuard } from './exception-guard.js';
-import type { Connection, ConnectionObserver, Handle, Interceptor } from './observer.js';
-import { SaslSession, type DisturbLogin, type Refuses } from './sasl-session.js';
+} from './connection.ts';
+import { dispatch, listIn, type ReceivedRequest, type Values } from './dispatch.ts';
+import type { ExceptionGuard } from './exception-guard.ts';
+import type { Connection, ConnectionObserver, Handle, Interceptor } from './observer.ts';
+import { SaslSession, type DisturbLogin, type Refuses } from './sasl-session.ts';
 
 /** A client that has not authenticated by then is disconnected. */
 const AUTHENTICATION_TIMEOUT_MS = 10_000;

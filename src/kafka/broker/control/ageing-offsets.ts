@@ -2,11 +2,11 @@
  * The offsets that `cluster.age()` requests from the leaders, and how it builds its operation from the results. The
  * simulator uses the same code.
  */
-import type { AgeMessages } from '../../../metadata/ages.js';
-import type { PartitionInfo, TopicInfo } from '../../../metadata/model.js';
-import { topicIdOf } from '../../../metadata/topic-id.js';
-import type { LogEnd } from '../apis/list-offsets.js';
-import { kafkaEpochOf } from '../log/partition-state.js';
+import type { AgeMessages } from '../../../metadata/ages.ts';
+import type { PartitionInfo, TopicInfo } from '../../../metadata/model.ts';
+import { topicIdOf } from '../../../metadata/topic-id.ts';
+import type { LogEnd } from '../apis/list-offsets.ts';
+import { kafkaEpochOf } from '../log/partition-state.ts';
 
 /**
  * Two offset requests per partition. Only the leader in exactly that epoch responds, since a former leader may have a

@@ -2,11 +2,11 @@
  * The snapshot of one broker that a clear or a wait for idleness needs. It omits whatever is unchanged since the last
  * clear.
  */
-import type { Broker } from '../broker.js';
-import type { Activity } from '../clients/activity.js';
-import type { Connections } from '../clients/connections.js';
-import type { NamedPartition, PartitionKey, PartitionState } from '../log/partition-state.js';
-import type { Replica } from '../replication/replica.js';
+import type { Broker } from '../broker.ts';
+import type { Activity } from '../clients/activity.ts';
+import type { Connections } from '../clients/connections.ts';
+import type { NamedPartition, PartitionKey, PartitionState } from '../log/partition-state.ts';
+import type { Replica } from '../replication/replica.ts';
 
 export interface LogRange {
   readonly start: number;

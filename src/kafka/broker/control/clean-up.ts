@@ -1,7 +1,7 @@
 /** Cleans logs at once, for `cluster.age()` and `topic.compact()`. Every replica does so by itself. */
-import type { Broker } from '../broker.js';
-import { mapConcurrently } from '../apis/shared/map-concurrently.js';
-import type { Replica } from '../replication/replica.js';
+import type { Broker } from '../broker.ts';
+import { mapConcurrently } from '../apis/shared/map-concurrently.ts';
+import type { Replica } from '../replication/replica.ts';
 
 const POLL_INTERVAL_MS = 2;
 /** Messages that are not committed by then stay, as they would until a later check. */

@@ -2,35 +2,35 @@
  * A broker with its test instrumentation: fault injection, connection records, and the steps of a reset and a clear.
  * The broker thread and the simulator both use it, and supply its clients, peers and scheduling.
  */
-import type { Disk } from '../../../consensus/storage/disk.js';
-import { readRequest, writeResponse } from '../../protocol/frames.js';
-import { APIS } from '../apis/handlers.js';
-import { findLogEnd, type LogEnd } from '../apis/list-offsets.js';
-import { listSettings, type BrokerSetting } from '../apis/shared/broker-configs.js';
-import { Broker } from '../broker.js';
-import type { Activity } from '../clients/activity.js';
-import type { ClientInfo } from '../clients/client-info.js';
-import { Connections } from '../clients/connections.js';
-import { LoneStarts } from '../clients/lone-starts.js';
-import { ConnectionLimits } from '../connection/connection-limits.js';
-import { dispatch } from '../connection/dispatch.js';
-import type { ExceptionGuard } from '../connection/exception-guard.js';
-import type { ServerContext } from '../connection/served-connection.js';
-import { DisturbedClients } from '../faults/disturbance.js';
-import type { Disturbance } from '../faults/fault-messages.js';
-import type { ClientRequest } from '../faults/recorded-requests.js';
-import type { NamedPartition } from '../log/partition-state.js';
-import { rulesInWords, type Acl } from '../security/access-rules.js';
-import type { BrokerOptions, BrokerShell } from '../shell.js';
-import type { ClearedOffsets } from '../shortcuts/cleared-offsets.js';
-import { cleanUp } from './clean-up.js';
-import { CopyRecords, type CopiedMessage } from './copy-records.js';
-import type { BrokerNotice, BrokerQueries } from './host-messages.js';
-import { findLogTail, type LogPosition, type LogTail } from './log-tails.js';
-import { logEndsOf, writtenSince, type LogEnds, type Written } from './written-since.js';
-import { takeBrokerSnapshot, type BrokerSnapshot } from './broker-snapshot.js';
-import type { ReadPosition } from '../shortcuts/former-topics.js';
-import { POLLED_MS } from '../wait-durations.js';
+import type { Disk } from '../../../consensus/storage/disk.ts';
+import { readRequest, writeResponse } from '../../protocol/frames.ts';
+import { APIS } from '../apis/handlers.ts';
+import { findLogEnd, type LogEnd } from '../apis/list-offsets.ts';
+import { listSettings, type BrokerSetting } from '../apis/shared/broker-configs.ts';
+import { Broker } from '../broker.ts';
+import type { Activity } from '../clients/activity.ts';
+import type { ClientInfo } from '../clients/client-info.ts';
+import { Connections } from '../clients/connections.ts';
+import { LoneStarts } from '../clients/lone-starts.ts';
+import { ConnectionLimits } from '../connection/connection-limits.ts';
+import { dispatch } from '../connection/dispatch.ts';
+import type { ExceptionGuard } from '../connection/exception-guard.ts';
+import type { ServerContext } from '../connection/served-connection.ts';
+import { DisturbedClients } from '../faults/disturbance.ts';
+import type { Disturbance } from '../faults/fault-messages.ts';
+import type { ClientRequest } from '../faults/recorded-requests.ts';
+import type { NamedPartition } from '../log/partition-state.ts';
+import { rulesInWords, type Acl } from '../security/access-rules.ts';
+import type { BrokerOptions, BrokerShell } from '../shell.ts';
+import type { ClearedOffsets } from '../shortcuts/cleared-offsets.ts';
+import { cleanUp } from './clean-up.ts';
+import { CopyRecords, type CopiedMessage } from './copy-records.ts';
+import type { BrokerNotice, BrokerQueries } from './host-messages.ts';
+import { findLogTail, type LogPosition, type LogTail } from './log-tails.ts';
+import { logEndsOf, writtenSince, type LogEnds, type Written } from './written-since.ts';
+import { takeBrokerSnapshot, type BrokerSnapshot } from './broker-snapshot.ts';
+import type { ReadPosition } from '../shortcuts/former-topics.ts';
+import { POLLED_MS } from '../wait-durations.ts';
 
 export interface ControlShell extends Omit<BrokerShell, 'sendReason' | 'onSettings'> {
   readonly guard: ExceptionGuard;

@@ -2,9 +2,9 @@
  * Records when a partition's replicas received new messages, and when those were committed. Recording lasts for 30
  * seconds after it was requested.
  */
-import type { Broker } from '../broker.js';
-import type { NamedPartition } from '../log/partition-state.js';
-import type { Replica } from '../replication/replica.js';
+import type { Broker } from '../broker.ts';
+import type { NamedPartition } from '../log/partition-state.ts';
+import type { Replica } from '../replication/replica.ts';
 
 /** The replication timeline of one message, as seen by the partition's leader. */
 export interface CopiedMessage {

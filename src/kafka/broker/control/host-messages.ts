@@ -1,28 +1,28 @@
 /** The messages between a broker's thread and the host. All of them survive structured clone. */
 import type { MessagePort } from 'node:worker_threads';
-import type { ThreadUsage } from '../../../consensus/metrics/thread-meter.js';
-import type { HeldLock } from '../../../consensus/storage/lock-file.js';
-import type { LogPosition, LogTail } from './log-tails.js';
-import type { ClearedOffsets } from '../shortcuts/cleared-offsets.js';
-import type { ClientInfo } from '../clients/client-info.js';
-import type { Endpoint } from '../endpoints.js';
-import type { BrokerOptions } from '../shell.js';
-import type { Acl } from '../security/access-rules.js';
-import type { SaslConfig } from '../security/sasl-users.js';
-import type { BrokerTraffic } from '../traffic.js';
-import type { LogEnd } from '../apis/list-offsets.js';
-import type { BrokerSetting } from '../apis/shared/broker-configs.js';
-import type { Activity } from '../clients/activity.js';
-import type { Disturbance, FaultNotice } from '../faults/fault-messages.js';
-import type { ClientRequest } from '../faults/recorded-requests.js';
-import type { NamedPartition } from '../log/partition-state.js';
-import type { CopiedMessage } from './copy-records.js';
-import type { LogEnds, Written } from './written-since.js';
-import type { ClientNotice } from '../clients/client-notices.js';
-import type { Exemption, FindingEntry } from '../findings/findings.js';
-import type { GivenReason } from '../findings/given-reasons.js';
-import type { Observation } from '../findings/observations.js';
-import type { BrokerSnapshot } from './broker-snapshot.js';
+import type { ThreadUsage } from '../../../consensus/metrics/thread-meter.ts';
+import type { HeldLock } from '../../../consensus/storage/lock-file.ts';
+import type { LogPosition, LogTail } from './log-tails.ts';
+import type { ClearedOffsets } from '../shortcuts/cleared-offsets.ts';
+import type { ClientInfo } from '../clients/client-info.ts';
+import type { Endpoint } from '../endpoints.ts';
+import type { BrokerOptions } from '../shell.ts';
+import type { Acl } from '../security/access-rules.ts';
+import type { SaslConfig } from '../security/sasl-users.ts';
+import type { BrokerTraffic } from '../traffic.ts';
+import type { LogEnd } from '../apis/list-offsets.ts';
+import type { BrokerSetting } from '../apis/shared/broker-configs.ts';
+import type { Activity } from '../clients/activity.ts';
+import type { Disturbance, FaultNotice } from '../faults/fault-messages.ts';
+import type { ClientRequest } from '../faults/recorded-requests.ts';
+import type { NamedPartition } from '../log/partition-state.ts';
+import type { CopiedMessage } from './copy-records.ts';
+import type { LogEnds, Written } from './written-since.ts';
+import type { ClientNotice } from '../clients/client-notices.ts';
+import type { Exemption, FindingEntry } from '../findings/findings.ts';
+import type { GivenReason } from '../findings/given-reasons.ts';
+import type { Observation } from '../findings/observations.ts';
+import type { BrokerSnapshot } from './broker-snapshot.ts';
 
 /** Options of Node's TLS server. Certificates and keys are PEM strings. */
 export interface BrokerTls {

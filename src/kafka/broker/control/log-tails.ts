@@ -2,11 +2,11 @@
  * What a log holds from an offset on. A group can be behind the log end offset and still have no message left, since
  * transaction markers, aborted messages and the gaps of compaction have offsets too.
  */
-import { openRecords } from '../../protocol/stored-records.js';
-import type { Broker } from '../broker.js';
-import type { PartitionLog } from '../log/partition-log.js';
-import type { PartitionKey } from '../log/partition-state.js';
-import type { Segment, StoredBatch } from '../log/segment.js';
+import { openRecords } from '../../protocol/stored-records.ts';
+import type { Broker } from '../broker.ts';
+import type { PartitionLog } from '../log/partition-log.ts';
+import type { PartitionKey } from '../log/partition-state.ts';
+import type { Segment, StoredBatch } from '../log/segment.ts';
 
 export interface LogPosition {
   readonly key: PartitionKey;

@@ -1,7 +1,7 @@
 /** What was written to the logs of a broker since a moment, for the report of a failed test. */
-import type { Broker } from '../broker.js';
-import type { NamedPartition, PartitionKey } from '../log/partition-state.js';
-import type { Replica } from '../replication/replica.js';
+import type { Broker } from '../broker.ts';
+import type { NamedPartition, PartitionKey } from '../log/partition-state.ts';
+import type { Replica } from '../replication/replica.ts';
 
 /** The messages written to a partition since a given moment. */
 export interface Written extends NamedPartition {

@@ -3,20 +3,20 @@
  * its connection, before or after it takes effect. The callbacks of a fault run in the host's thread. Everything else
  * works while that thread is blocked.
  */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import { partitionId } from '../../../metadata/model.js';
-import { withoutSession } from '../apis/fetch.js';
-import type { Broker } from '../broker.js';
-import type { CaughtPartition, Disturbance, FaultNotice, FaultReply } from './fault-messages.js';
-import type { ClientRequest } from './recorded-requests.js';
-import { handlerOf, withRefusals, type ReceivedRequest, type Respond, type Values } from '../connection/dispatch.js';
-import { leftOf, takeHit } from '../../../base/collections/fault-counts.js';
-import { isMeantFor, selectPartitions, selectsPartitions } from './fault-selection.js';
-import { endFetch, hasRecords } from './fetch-ends.js';
-import { changeEntries, entriesIn, findErrorIn, requestPath, responsePath } from './partition-entries.js';
-import { isShareRequest, withFailed, withSessionPartitions } from './share-requests.js';
-import { describeArrival, RequestLog, type Call } from './request-record.js';
-import type { Handle, Interceptor } from '../connection/observer.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import { partitionId } from '../../../metadata/model.ts';
+import { withoutSession } from '../apis/fetch.ts';
+import type { Broker } from '../broker.ts';
+import type { CaughtPartition, Disturbance, FaultNotice, FaultReply } from './fault-messages.ts';
+import type { ClientRequest } from './recorded-requests.ts';
+import { handlerOf, withRefusals, type ReceivedRequest, type Respond, type Values } from '../connection/dispatch.ts';
+import { leftOf, takeHit } from '../../../base/collections/fault-counts.ts';
+import { isMeantFor, selectPartitions, selectsPartitions } from './fault-selection.ts';
+import { endFetch, hasRecords } from './fetch-ends.ts';
+import { changeEntries, entriesIn, findErrorIn, requestPath, responsePath } from './partition-entries.ts';
+import { isShareRequest, withFailed, withSessionPartitions } from './share-requests.ts';
+import { describeArrival, RequestLog, type Call } from './request-record.ts';
+import type { Handle, Interceptor } from '../connection/observer.ts';
 
 /** Kafka responds to a Produce with these only if the batch is in the leader's log. */
 const MEAN_WRITTEN: readonly (number | null)[] = [

@@ -1,6 +1,6 @@
 /** The messages about faults between the host and a broker. Types only. */
-import type { NamedPartition } from '../log/partition-state.js';
-import type { ArrivedRequest } from './recorded-requests.js';
+import type { NamedPartition } from '../log/partition-state.ts';
+import type { ArrivedRequest } from './recorded-requests.ts';
 
 /** A request fault as brokers receive it. See `RequestFault`. A null selector matches everything. */
 export interface Disturbance {

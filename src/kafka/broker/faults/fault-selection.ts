@@ -1,14 +1,14 @@
 /** Decides whether a fault is meant for a request, and for which of its partitions. */
-import { NO_UUID } from '../../protocol/fields.js';
-import type { Request } from '../../protocol/frames.js';
-import { readHeader } from '../../protocol/record-batch.js';
-import { COORDINATOR_KINDS, type CoordinatorKind } from '../../../metadata/settings/resource-settings.js';
-import { findLeaderReplica } from '../apis/shared/topics.js';
-import type { Broker } from '../broker.js';
-import type { CaughtPartition, Disturbance } from './fault-messages.js';
-import type { NamedPartition } from '../log/partition-state.js';
-import type { ReceivedRequest, Values } from '../connection/dispatch.js';
-import { entriesIn, requestPath, type PartitionEntry } from './partition-entries.js';
+import { NO_UUID } from '../../protocol/fields.ts';
+import type { Request } from '../../protocol/frames.ts';
+import { readHeader } from '../../protocol/record-batch.ts';
+import { COORDINATOR_KINDS, type CoordinatorKind } from '../../../metadata/settings/resource-settings.ts';
+import { findLeaderReplica } from '../apis/shared/topics.ts';
+import type { Broker } from '../broker.ts';
+import type { CaughtPartition, Disturbance } from './fault-messages.ts';
+import type { NamedPartition } from '../log/partition-state.ts';
+import type { ReceivedRequest, Values } from '../connection/dispatch.ts';
+import { entriesIn, requestPath, type PartitionEntry } from './partition-entries.ts';
 
 /** The fields in which requests name groups and transactional ids. */
 export const KEY_FIELDS: Readonly<Record<CoordinatorKind, readonly string[]>> = {

@@ -1,12 +1,12 @@
 /** Ends the response to a Fetch at an offset, as if the later messages had been written in later batches. */
-import { must } from '../../../base/errors/assert.js';
-import type { Request } from '../../protocol/frames.js';
-import { batchesIn, readHeader, setLastOffset } from '../../protocol/record-batch.js';
-import { keepRecords, openValidRecords } from '../../protocol/stored-records.js';
-import type { Broker } from '../broker.js';
-import type { CaughtPartition, Disturbance } from './fault-messages.js';
-import { selectsPartition } from './fault-selection.js';
-import { changeEntries, entriesIn, fetchOffsetsOf, responsePath, type PartitionEntry } from './partition-entries.js';
+import { must } from '../../../base/errors/assert.ts';
+import type { Request } from '../../protocol/frames.ts';
+import { batchesIn, readHeader, setLastOffset } from '../../protocol/record-batch.ts';
+import { keepRecords, openValidRecords } from '../../protocol/stored-records.ts';
+import type { Broker } from '../broker.ts';
+import type { CaughtPartition, Disturbance } from './fault-messages.ts';
+import { selectsPartition } from './fault-selection.ts';
+import { changeEntries, entriesIn, fetchOffsetsOf, responsePath, type PartitionEntry } from './partition-entries.ts';
 
 export interface EndedFetch {
   readonly response: object;

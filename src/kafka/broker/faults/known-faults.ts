@@ -1,12 +1,12 @@
 /** Finds the APIs and errors that a test names. Throws `InvalidArgument` with the nearest known name. */
-import { invalid } from '../../../base/errors/errors.js';
-import { ErrorCode } from '../../protocol/error-codes.js';
-import type { Release } from '../../protocol/releases.js';
-import { unknownName } from '../../../base/input/known-names.js';
-import { COORDINATOR_KINDS } from '../../../metadata/settings/resource-settings.js';
-import { HANDLERS } from '../apis/handlers.js';
-import type { Disturbance } from './fault-messages.js';
-import { KEY_FIELDS, selectsPartitions } from './fault-selection.js';
+import { invalid } from '../../../base/errors/errors.ts';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { Release } from '../../protocol/releases.ts';
+import { unknownName } from '../../../base/input/known-names.ts';
+import { COORDINATOR_KINDS } from '../../../metadata/settings/resource-settings.ts';
+import { HANDLERS } from '../apis/handlers.ts';
+import type { Disturbance } from './fault-messages.ts';
+import { KEY_FIELDS, selectsPartitions } from './fault-selection.ts';
 
 const BY_NAME = new Map(Array.from(HANDLERS.values(), (handler) => [handler.api.name, handler]));
 /** The other APIs of Kafka 4.4. The brokers do not offer them, so no client sends them and their faults never fire. */

@@ -1,14 +1,14 @@
 /** Iterates over the partitions of requests and responses, regardless of each API's field names. */
-import { errorName } from '../../protocol/error-codes.js';
-import type { RequestOf } from '../../protocol/api.js';
-import { NO_UUID } from '../../protocol/fields.js';
-import type { Request } from '../../protocol/frames.js';
-import type { fetch } from '../../protocol/schemas/records.js';
-import { partitionId } from '../../../metadata/model.js';
-import type { Broker } from '../broker.js';
-import { isIncremental, wantedIn } from '../fetch-sessions.js';
-import type { NamedPartition } from '../log/partition-state.js';
-import { handlerOf, listIn, type Values } from '../connection/dispatch.js';
+import { errorName } from '../../protocol/error-codes.ts';
+import type { RequestOf } from '../../protocol/api.ts';
+import { NO_UUID } from '../../protocol/fields.ts';
+import type { Request } from '../../protocol/frames.ts';
+import type { fetch } from '../../protocol/schemas/records.ts';
+import { partitionId } from '../../../metadata/model.ts';
+import type { Broker } from '../broker.ts';
+import { isIncremental, wantedIn } from '../fetch-sessions.ts';
+import type { NamedPartition } from '../log/partition-state.ts';
+import { handlerOf, listIn, type Values } from '../connection/dispatch.ts';
 
 /** The fields that lead to the partitions of a message. */
 export type Path = readonly [topics: string, partitions: string, index: string];

@@ -1,5 +1,5 @@
 /** Abbreviates message keys for the request record, keeping enough to recognise them in a trace. */
-import { isBinary } from '../../../base/text/printable.js';
+import { isBinary } from '../../../base/text/printable.ts';
 
 /** The number of keys recorded per batch, or per call of `send()`. */
 export const MAX_RECORDED_KEYS = 8;

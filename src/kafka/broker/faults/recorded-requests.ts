@@ -1,5 +1,5 @@
 /** The requests of clients as `cluster.recordRequests()` returns them. */
-import type { NamedPartition } from '../log/partition-state.js';
+import type { NamedPartition } from '../log/partition-state.ts';
 
 /** The number of recorded requests that a broker buffers until the host collects them. Older ones are dropped. */
 export const MAX_UNTAKEN_REQUESTS = 10_000;

@@ -1,23 +1,23 @@
 /** One broker's record of requests: what each wrote, delivered and committed, and what became of its response. */
 import { crc32 } from 'node:zlib';
-import type { Request } from '../../protocol/frames.js';
-import { messagesIn } from '../../protocol/fetched-messages.js';
-import { problemOf, readHeader } from '../../protocol/record-batch.js';
-import { openValidRecords, type StoredRecord } from '../../protocol/stored-records.js';
-import { xxhash32 } from '../../protocol/xxhash32.js';
-import { wantsResponse } from '../apis/produce.js';
-import type { Broker } from '../broker.js';
+import type { Request } from '../../protocol/frames.ts';
+import { messagesIn } from '../../protocol/fetched-messages.ts';
+import { problemOf, readHeader } from '../../protocol/record-batch.ts';
+import { openValidRecords, type StoredRecord } from '../../protocol/stored-records.ts';
+import { xxhash32 } from '../../protocol/xxhash32.ts';
+import { wantsResponse } from '../apis/produce.ts';
+import type { Broker } from '../broker.ts';
 import {
   MAX_UNTAKEN_REQUESTS,
   type ArrivedRequest,
   type ClientRequest,
   type DeliveredRange,
   type RecordedBatch,
-} from './recorded-requests.js';
-import { keyText, MAX_RECORDED_KEYS } from './recorded-keys.js';
-import type { Values } from '../connection/dispatch.js';
-import { recordsOf } from './fetch-ends.js';
-import type { Connection, ConnectionObserver } from '../connection/observer.js';
+} from './recorded-requests.ts';
+import { keyText, MAX_RECORDED_KEYS } from './recorded-keys.ts';
+import type { Values } from '../connection/dispatch.ts';
+import { recordsOf } from './fetch-ends.ts';
+import type { Connection, ConnectionObserver } from '../connection/observer.ts';
 import {
   entriesIn,
   fetchOffsetsOf,
@@ -25,8 +25,8 @@ import {
   requestPath,
   responsePath,
   type PartitionEntry,
-} from './partition-entries.js';
-import { findSharedRanges, isShareRequest } from './share-requests.js';
+} from './partition-entries.ts';
+import { findSharedRanges, isShareRequest } from './share-requests.ts';
 
 /** The limit on digests per recording. Later batches have none. */
 const MAX_DIGESTS = 250_000;

@@ -2,14 +2,14 @@
  * ShareFetch and ShareAcknowledge as faults and records see them. Their sessions name partitions that requests leave
  * out.
  */
-import type { RequestOf } from '../../protocol/api.js';
-import type { Request } from '../../protocol/frames.js';
-import { shareAcknowledge, shareFetch } from '../../protocol/schemas/share-records.js';
-import { memberOf, partitionsIn } from '../apis/shared/acknowledgements.js';
-import type { Broker } from '../broker.js';
-import type { SharedRange } from './recorded-requests.js';
-import { listIn, type Values } from '../connection/dispatch.js';
-import { changeEntries, entriesIn, requestPath, responsePath } from './partition-entries.js';
+import type { RequestOf } from '../../protocol/api.ts';
+import type { Request } from '../../protocol/frames.ts';
+import { shareAcknowledge, shareFetch } from '../../protocol/schemas/share-records.ts';
+import { memberOf, partitionsIn } from '../apis/shared/acknowledgements.ts';
+import type { Broker } from '../broker.ts';
+import type { SharedRange } from './recorded-requests.ts';
+import { listIn, type Values } from '../connection/dispatch.ts';
+import { changeEntries, entriesIn, requestPath, responsePath } from './partition-entries.ts';
 
 /** Action names, indexed by acknowledge type. Type 0 stands for a gap. */
 const ACTIONS = [null, 'accepted', 'released', 'rejected', 'renewed'] as const;

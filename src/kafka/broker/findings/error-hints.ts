@@ -2,9 +2,9 @@
  * Hints that explain Kafka's error messages. Programs compare those messages, so a response never has the hint. It goes
  * to the log, and to the client's errors in `clients()` and in reports.
  */
-import { setNewest } from '../../../base/collections/recent-map.js';
-import type { BrokerShell } from '../shell.js';
-import { truncateString } from './truncate-string.js';
+import { setNewest } from '../../../base/collections/recent-map.ts';
+import type { BrokerShell } from '../shell.ts';
+import { truncateString } from './truncate-string.ts';
 
 const MAX_HINTS = 100;
 

@@ -2,9 +2,9 @@
  * What Apache Kafka refuses. A strict broker refuses it too, and a lenient one accepts it. Both report a finding, once
  * for each rule and client. The option `advice` adds findings about what Kafka allows.
  */
-import type { RequestHeader } from '../../protocol/frames.js';
-import { wayOut } from '../../../base/errors/strict-advice.js';
-import { setNewest } from '../../../base/collections/recent-map.js';
+import type { RequestHeader } from '../../protocol/frames.ts';
+import { wayOut } from '../../../base/errors/strict-advice.ts';
+import { setNewest } from '../../../base/collections/recent-map.ts';
 
 export interface Finding {
   /** Names the check, such as `short-session-timeout`. */

@@ -2,9 +2,9 @@
  * The reasons that clients give in JoinGroup and LeaveGroup (KIP-800). They are not in the metadata log. Brokers pass
  * them to the host, which keeps them across broker restarts and adds them to the rebalance causes.
  */
-import type { RebalanceCause, RecordedRebalance } from '../../../metadata/groups/recorded-rebalance.js';
-import { setNewest } from '../../../base/collections/recent-map.js';
-import { truncateString } from './truncate-string.js';
+import type { RebalanceCause, RecordedRebalance } from '../../../metadata/groups/recorded-rebalance.ts';
+import { setNewest } from '../../../base/collections/recent-map.ts';
+import { truncateString } from './truncate-string.ts';
 
 export type Rebalance = RecordedRebalance<
   RebalanceCause & {

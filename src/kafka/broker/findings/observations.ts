@@ -2,12 +2,12 @@
  * Observations about producers and groups for the `advice` option. One broker sees only part of what a client does, so
  * the host evaluates the observations of all brokers.
  */
-import { must } from '../../../base/errors/assert.js';
-import { crc32c } from '../../protocol/crc32c.js';
-import { readHeader, type BatchHeader } from '../../protocol/record-batch.js';
-import { openValidRecords } from '../../protocol/stored-records.js';
-import type { PartitionState } from '../log/partition-state.js';
-import type { BrokerOptions } from '../shell.js';
+import { must } from '../../../base/errors/assert.ts';
+import { crc32c } from '../../protocol/crc32c.ts';
+import { readHeader, type BatchHeader } from '../../protocol/record-batch.ts';
+import { openValidRecords } from '../../protocol/stored-records.ts';
+import type { PartitionState } from '../log/partition-state.ts';
+import type { BrokerOptions } from '../shell.ts';
 
 interface Seen {
   readonly clientId: string | null;

@@ -4,10 +4,10 @@
  * and JSON whose entries replace earlier ones. Like the logs, the file is not synced.
  */
 import { crc32 } from 'node:zlib';
-import { closingOnFailure, type Disk, type DiskFile } from '../../../consensus/storage/disk.js';
-import { splitPath } from '../../../base/platform/paths.js';
-import type { LogBounds } from './log-recovery.js';
-import type { PartitionKey } from './partition-state.js';
+import { closingOnFailure, type Disk, type DiskFile } from '../../../consensus/storage/disk.ts';
+import { splitPath } from '../../../base/platform/paths.ts';
+import type { LogBounds } from './log-recovery.ts';
+import type { PartitionKey } from './partition-state.ts';
 
 export interface Checkpoint {
   readonly highWatermark: number;

@@ -2,11 +2,11 @@
  * Compacts one log in small steps, between which the broker serves its clients. Closed segments are copied into new
  * files without what is no longer needed. Each complete copy then takes the place of the old files in one step.
  */
-import { must } from '../../../base/errors/assert.js';
-import { batchesIn, countRecords, emptyBatch, endOfBatches, readHeader } from '../../protocol/record-batch.js';
-import { Compaction, type CompactionOptions } from './compaction.js';
-import type { PartitionLog } from './partition-log.js';
-import type { Segment } from './segment.js';
+import { must } from '../../../base/errors/assert.ts';
+import { batchesIn, countRecords, emptyBatch, endOfBatches, readHeader } from '../../protocol/record-batch.ts';
+import { Compaction, type CompactionOptions } from './compaction.ts';
+import type { PartitionLog } from './partition-log.ts';
+import type { Segment } from './segment.ts';
 
 /** How much is read in one step, at most. */
 const STEP_BYTES = 64 * 1024;

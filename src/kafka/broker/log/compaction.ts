@@ -2,7 +2,7 @@
  * Decides what compaction removes from a log: messages with a later one of the same key, old tombstones, messages of
  * aborted transactions, and markers of transactions without messages. The rules are those of Kafka's log cleaner.
  */
-import { must } from '../../../base/errors/assert.js';
+import { must } from '../../../base/errors/assert.ts';
 import {
   emptyBatch,
   HEADER_BYTES,
@@ -10,11 +10,11 @@ import {
   readMarker,
   rewriteBatch,
   type BatchHeader,
-} from '../../protocol/record-batch.js';
-import { keepRecords, openValidRecords, type StoredRecord } from '../../protocol/stored-records.js';
-import type { PartitionLog } from './partition-log.js';
-import type { CompactionSettings } from './partition-state.js';
-import type { Segment } from './segment.js';
+} from '../../protocol/record-batch.ts';
+import { keepRecords, openValidRecords, type StoredRecord } from '../../protocol/stored-records.ts';
+import type { PartitionLog } from './partition-log.ts';
+import type { CompactionSettings } from './partition-state.ts';
+import type { Segment } from './segment.ts';
 
 /** Limits the memory for keys. Keys that do not fit are compacted in the next pass. */
 const MAX_KEY_BYTES = 64 * 1024 * 1024;

@@ -1,8 +1,8 @@
 /** Syncs the files of a log as often as `flush.messages` and `flush.ms` demand. By default, that is never. */
-import { ClusterError } from '../../../base/errors/errors.js';
-import { isStorageFailure } from '../../../consensus/storage/disk.js';
-import { countBefore } from './binary-search.js';
-import type { Segment } from './segment.js';
+import { ClusterError } from '../../../base/errors/errors.ts';
+import { isStorageFailure } from '../../../consensus/storage/disk.ts';
+import { countBefore } from './binary-search.ts';
+import type { Segment } from './segment.ts';
 
 export interface FlushSettings {
   readonly flushMessages?: number;

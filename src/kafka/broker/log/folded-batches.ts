@@ -3,9 +3,9 @@
  * kafkajs fetches it forever. Other clients need its offsets to reach the log end, so the preceding batch is extended
  * over them, as if compaction had removed its last messages.
  */
-import { must } from '../../../base/errors/assert.js';
-import { batchesIn, endOfBatches, placeBatch, readHeader, setLastOffset } from '../../protocol/record-batch.js';
-import type { PartitionLog } from './partition-log.js';
+import { must } from '../../../base/errors/assert.ts';
+import { batchesIn, endOfBatches, placeBatch, readHeader, setLastOffset } from '../../protocol/record-batch.ts';
+import type { PartitionLog } from './partition-log.ts';
 
 /** A batch stores its last offset as a 32-bit delta. */
 const MAX_SPAN = 2 ** 31 - 1;

@@ -1,6 +1,6 @@
 /** Opens a log's files, detects corruption, and salvages what is left if no replica has more. */
-import { HEADER_BYTES, readHeader } from '../../protocol/record-batch.js';
-import type { Disk } from '../../../consensus/storage/disk.js';
+import { HEADER_BYTES, readHeader } from '../../protocol/record-batch.ts';
+import type { Disk } from '../../../consensus/storage/disk.ts';
 import {
   baseOffsetIn,
   isIntact,
@@ -10,7 +10,7 @@ import {
   offsetName,
   Segment,
   type StoredBatch,
-} from './segment.js';
+} from './segment.ts';
 
 /** The file name suffix of a compacted copy that is not complete yet. */
 export const COPY = 'cleaned';

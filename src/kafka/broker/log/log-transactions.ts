@@ -2,9 +2,9 @@
  * The transactions of one partition's log: which are open, where the stable messages end, and which were aborted. It is
  * derived from the log, like the indexes.
  */
-import { must } from '../../../base/errors/assert.js';
-import type { BatchHeader, Marker } from '../../protocol/record-batch.js';
-import { countBefore } from './binary-search.js';
+import { must } from '../../../base/errors/assert.ts';
+import type { BatchHeader, Marker } from '../../protocol/record-batch.ts';
+import { countBefore } from './binary-search.ts';
 
 export interface AbortedTransaction {
   readonly producerId: number;

@@ -3,11 +3,11 @@
  * record, as Kafka does. Other brokers derive findings only from the header, the start of a compressed frame, and small
  * batches.
  */
-import { must } from '../../../base/errors/assert.js';
-import { ByteReader, MalformedMessage } from '../../protocol/bytes.js';
-import { CODECS, compressGzip, decompress, GZIP, UNCOMPRESSED } from '../../protocol/compression.js';
-import { ContentTooLarge } from '../../protocol/decompressed-bytes.js';
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
+import { must } from '../../../base/errors/assert.ts';
+import { ByteReader, MalformedMessage } from '../../protocol/bytes.ts';
+import { CODECS, compressGzip, decompress, GZIP, UNCOMPRESSED } from '../../protocol/compression.ts';
+import { ContentTooLarge } from '../../protocol/decompressed-bytes.ts';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
 import {
   problemOf,
   HEADER_BYTES,
@@ -15,12 +15,12 @@ import {
   rewriteBatch,
   setMaxTimestamp,
   type BatchHeader,
-} from '../../protocol/record-batch.js';
-import { checkRecords } from '../../protocol/record-checks.js';
-import type { Release } from '../../protocol/releases.js';
-import { findUnkeyed, MAX_NAMED_RECORDS, renumberRecords } from '../../protocol/stored-records.js';
-import type { PartitionState } from './partition-state.js';
-import { missingKey, refuseRecords, timestampOutOfRange, type RecordError } from './record-errors.js';
+} from '../../protocol/record-batch.ts';
+import { checkRecords } from '../../protocol/record-checks.ts';
+import type { Release } from '../../protocol/releases.ts';
+import { findUnkeyed, MAX_NAMED_RECORDS, renumberRecords } from '../../protocol/stored-records.ts';
+import type { PartitionState } from './partition-state.ts';
+import { missingKey, refuseRecords, timestampOutOfRange, type RecordError } from './record-errors.ts';
 
 /** Batches up to this size are always inspected, since that costs little compared with writing them. */
 const SMALL_BATCH_BYTES = 1_024;

@@ -3,7 +3,7 @@
  * threads share the descriptors of one process, and a broker may have thousands of segments. A file must not be used
  * after it was renamed or removed. One that is replaced or removed is closed first, as Windows demands.
  */
-import type { Disk, DiskFile } from '../../../consensus/storage/disk.js';
+import type { Disk, DiskFile } from '../../../consensus/storage/disk.ts';
 
 /** The limit per broker. Nine brokers then stay below the 256 descriptors that macOS gives a process. */
 const MAX_OPEN_FILES = 16;

@@ -1,11 +1,11 @@
 /** The state of a partition in the metadata, with the settings of its topic that concern the log. */
-import { CODECS } from '../../protocol/compression.js';
-import { MAX_LEADER_EPOCH } from '../../../metadata/limits.js';
-import type { PartitionInfo, TopicInfo } from '../../../metadata/model.js';
-import { topicIdOf } from '../../../metadata/topic-id.js';
-import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.js';
-import type { FlushSettings } from './flushing.js';
-import type { RollSettings } from './rolling.js';
+import { CODECS } from '../../protocol/compression.ts';
+import { MAX_LEADER_EPOCH } from '../../../metadata/limits.ts';
+import type { PartitionInfo, TopicInfo } from '../../../metadata/model.ts';
+import { topicIdOf } from '../../../metadata/topic-id.ts';
+import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.ts';
+import type { FlushSettings } from './flushing.ts';
+import type { RollSettings } from './rolling.ts';
 
 export interface NamedPartition {
   readonly topic: string;

@@ -2,7 +2,7 @@
  * Tracks each idempotent producer's last batches in a partition, to detect duplicates and sequence gaps. As in Kafka,
  * the last five count, which is a producer's maximum of in-flight requests.
  */
-import type { BatchHeader } from '../../protocol/record-batch.js';
+import type { BatchHeader } from '../../protocol/record-batch.ts';
 
 const REMEMBERED_BATCHES = 5;
 /**

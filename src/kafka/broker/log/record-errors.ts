@@ -1,8 +1,8 @@
 /** Kafka's messages about the records that a topic refuses. Programs match them. Without a release, they are short. */
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import type { Release } from '../../protocol/releases.js';
-import { MAX_LONG } from '../../../metadata/settings/setting-values.js';
-import type { ValidationSettings, PartitionState } from './partition-state.js';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import type { Release } from '../../protocol/releases.ts';
+import { MAX_LONG } from '../../../metadata/settings/setting-values.ts';
+import type { ValidationSettings, PartitionState } from './partition-state.ts';
 
 export interface RecordError {
   readonly batchIndex: number;

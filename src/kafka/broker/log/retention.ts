@@ -1,7 +1,7 @@
 /** Deletes old messages by the settings of their topic, but none that may be uncommitted. */
-import type { PartitionLog } from './partition-log.js';
-import type { PartitionState } from './partition-state.js';
-import type { Segment } from './segment.js';
+import type { PartitionLog } from './partition-log.ts';
+import type { PartitionState } from './partition-state.ts';
+import type { Segment } from './segment.ts';
 
 type Retention = Pick<PartitionState, 'retentionMs' | 'retentionBytes' | 'segmentMs'>;
 

@@ -1,7 +1,7 @@
 /** Decides when to roll a log's active segment, by Kafka's rules. */
 import { crc32 } from 'node:zlib';
-import type { BatchHeader } from '../../protocol/record-batch.js';
-import type { Segment } from './segment.js';
+import type { BatchHeader } from '../../protocol/record-batch.ts';
+import type { Segment } from './segment.ts';
 
 /** The sizes of an entry in Kafka's two index files. */
 const OFFSET_ENTRY_BYTES = 8;

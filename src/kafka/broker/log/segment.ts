@@ -4,10 +4,10 @@
  * file, where most reads happen: there it contains every batch. The checksums of a file that an earlier run has
  * written are verified once, before its messages are first read. Reads throw `CorruptLog` if it is damaged.
  */
-import { ClusterError } from '../../../base/errors/errors.js';
-import { HEADER_BYTES, hasRightChecksum, readHeader, type BatchHeader } from '../../protocol/record-batch.js';
-import type { Disk, DiskFile } from '../../../consensus/storage/disk.js';
-import { countBefore } from './binary-search.js';
+import { ClusterError } from '../../../base/errors/errors.ts';
+import { HEADER_BYTES, hasRightChecksum, readHeader, type BatchHeader } from '../../protocol/record-batch.ts';
+import type { Disk, DiskFile } from '../../../consensus/storage/disk.ts';
+import { countBefore } from './binary-search.ts';
 
 const INDEX_EVERY_BYTES = 4_096;
 /** The size of the first read when scanning for a batch. It is small, since the batch is usually near. */

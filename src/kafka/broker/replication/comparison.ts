@@ -3,9 +3,9 @@
  * truncated, changed or replaced, and followers truncate whatever their leader lacks. So the leader serves no clients
  * until it has compared the logs.
  */
-import type { Registration } from './leadership.js';
-import type { LogBounds } from '../log/log-recovery.js';
-import type { LogPosition } from './peer-messages.js';
+import type { Registration } from './leadership.ts';
+import type { LogBounds } from '../log/log-recovery.ts';
+import type { LogPosition } from './peer-messages.ts';
 
 /** How long a leader waits for an unresponsive replica that should be running, if an in-sync log seems intact. */
 const PATIENCE_MS = { inSync: 30_000, other: 2_000 };

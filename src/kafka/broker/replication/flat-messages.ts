@@ -2,7 +2,7 @@
  * Encodes the common follower fetch request and its response as flat arrays for crossing threads. Cloning an object's
  * field names takes as long as all the rest.
  */
-import type { FetchedPartition, FollowedPartition, PeerMessage } from './peer-messages.js';
+import type { FetchedPartition, FollowedPartition, PeerMessage } from './peer-messages.ts';
 
 export type FlatMessage =
   | [

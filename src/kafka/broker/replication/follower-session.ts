@@ -2,13 +2,13 @@
  * The leader's side of replication to one follower broker: the partitions that it fetches, and what has changed since
  * the last response.
  */
-import type { LogFolder } from '../log-folder.js';
-import type { EpochEnd } from '../log/partition-log.js';
-import type { PartitionKey } from '../log/partition-state.js';
-import type { Candidate } from './comparison.js';
-import type { FetchedPartition, FollowedPartition, PeerFetch, PeerFetched } from './peer-messages.js';
-import type { Replica } from './replica.js';
-import type { ReplicationThrottle } from './replication-throttle.js';
+import type { LogFolder } from '../log-folder.ts';
+import type { EpochEnd } from '../log/partition-log.ts';
+import type { PartitionKey } from '../log/partition-state.ts';
+import type { Candidate } from './comparison.ts';
+import type { FetchedPartition, FollowedPartition, PeerFetch, PeerFetched } from './peer-messages.ts';
+import type { Replica } from './replica.ts';
+import type { ReplicationThrottle } from './replication-throttle.ts';
 
 const MAX_PARTITION_BYTES = 1024 * 1024;
 const MAX_BYTES = 8 * 1024 * 1024;

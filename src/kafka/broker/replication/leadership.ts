@@ -2,9 +2,9 @@
  * The leader role for one partition: appends produced batches, tracks the followers' progress, and derives the high
  * watermark and the ISR from it.
  */
-import { must } from '../../../base/errors/assert.js';
-import type { ErrorValue } from '../../../base/errors/errors.js';
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
+import { must } from '../../../base/errors/assert.ts';
+import type { ErrorValue } from '../../../base/errors/errors.ts';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
 import {
   markerBatch,
   placeBatch,
@@ -12,12 +12,12 @@ import {
   stampBatch,
   type BatchHeader,
   type Marker,
-} from '../../protocol/record-batch.js';
-import { repairMaxTimestamp } from '../../protocol/stored-records.js';
-import type { Deadlines } from '../deadlines.js';
-import { defaultOf } from '../settings/catalog.js';
-import type { EpochEnd, PartitionLog } from '../log/partition-log.js';
-import type { PartitionState } from '../log/partition-state.js';
+} from '../../protocol/record-batch.ts';
+import { repairMaxTimestamp } from '../../protocol/stored-records.ts';
+import type { Deadlines } from '../deadlines.ts';
+import { defaultOf } from '../settings/catalog.ts';
+import type { EpochEnd, PartitionLog } from '../log/partition-log.ts';
+import type { PartitionState } from '../log/partition-state.ts';
 
 /**
  * An ISR that the leader has proposed. Unless it was refused, it may already be in effect, so its replicas count as in

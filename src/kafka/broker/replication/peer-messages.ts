@@ -3,9 +3,9 @@
  * sides remember earlier requests, so each request contains only changes (KIP-227). All messages are plain data, which
  * could also be sent to other machines.
  */
-import type { Marker } from '../../protocol/record-batch.js';
-import type { ProducerEpoch, TransactionPartition } from '../../../metadata/transactions/transaction.js';
-import type { PartitionKey } from '../log/partition-state.js';
+import type { Marker } from '../../protocol/record-batch.ts';
+import type { ProducerEpoch, TransactionPartition } from '../../../metadata/transactions/transaction.ts';
+import type { PartitionKey } from '../log/partition-state.ts';
 
 /** A request id that is unique across a broker's incarnations, since a response may arrive after a restart. */
 export type CorrelationId = string;

@@ -2,9 +2,9 @@
  * Fetches partitions from one leader broker. A request contains only the changes since the previous one, and the leader
  * responds once there is new data.
  */
-import type { PartitionKey } from '../log/partition-state.js';
-import type { FollowedPartition, PeerFetch } from './peer-messages.js';
-import type { Replica } from './replica.js';
+import type { PartitionKey } from '../log/partition-state.ts';
+import type { FollowedPartition, PeerFetch } from './peer-messages.ts';
+import type { Replica } from './replica.ts';
 
 export class ReplicaFetcher {
   readonly #replicas = new Map<PartitionKey, Replica>();

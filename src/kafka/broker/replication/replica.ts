@@ -3,13 +3,13 @@
  * partition has no leader. A replica whose log is not known to be intact leads only after comparing it with the other
  * replicas.
  */
-import { must } from '../../../base/errors/assert.js';
-import { readHeader } from '../../protocol/record-batch.js';
-import type { Checkpoint } from '../log/checkpoints.js';
-import { Leadership, type LeadershipOptions } from './leadership.js';
-import type { PartitionLog } from '../log/partition-log.js';
-import type { PartitionState } from '../log/partition-state.js';
-import type { FetchedPartition, FollowedPartition, LogPosition } from './peer-messages.js';
+import { must } from '../../../base/errors/assert.ts';
+import { readHeader } from '../../protocol/record-batch.ts';
+import type { Checkpoint } from '../log/checkpoints.ts';
+import { Leadership, type LeadershipOptions } from './leadership.ts';
+import type { PartitionLog } from '../log/partition-log.ts';
+import type { PartitionState } from '../log/partition-state.ts';
+import type { FetchedPartition, FollowedPartition, LogPosition } from './peer-messages.ts';
 
 export interface ReplicaOptions extends Omit<LeadershipOptions, 'highWatermark'> {
   readonly checkpoint: Checkpoint;

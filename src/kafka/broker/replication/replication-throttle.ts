@@ -2,10 +2,10 @@
  * Limits how fast a leader copies partitions that are being moved: `kafka-reassign-partitions --throttle`. Replicas in
  * sync are never held back.
  */
-import { settingsKey, type TopicConfig } from '../../../metadata/model.js';
-import type { ViewImage } from '../../../metadata/watching/view-image.js';
-import { RateLimiter } from '../rate-limiter.js';
-import type { PartitionState } from '../log/partition-state.js';
+import { settingsKey, type TopicConfig } from '../../../metadata/model.ts';
+import type { ViewImage } from '../../../metadata/watching/view-image.ts';
+import { RateLimiter } from '../rate-limiter.ts';
+import type { PartitionState } from '../log/partition-state.ts';
 
 export class ReplicationThrottle {
   readonly #brokerId: number;

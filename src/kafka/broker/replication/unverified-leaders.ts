@@ -1,11 +1,11 @@
 /** The partitions that this broker should lead, while it compares their logs. `comparison.ts` makes the choice. */
-import type { AlterIsr } from '../../../metadata/operations.js';
-import type { ViewImage } from '../../../metadata/watching/view-image.js';
-import type { LogFolder } from '../log-folder.js';
-import type { PartitionKey, PartitionState } from '../log/partition-state.js';
-import type { BrokerOptions, BrokerShell } from '../shell.js';
-import { compareLogs, type Candidate, type Comparison } from './comparison.js';
-import type { Replica } from './replica.js';
+import type { AlterIsr } from '../../../metadata/operations.ts';
+import type { ViewImage } from '../../../metadata/watching/view-image.ts';
+import type { LogFolder } from '../log-folder.ts';
+import type { PartitionKey, PartitionState } from '../log/partition-state.ts';
+import type { BrokerOptions, BrokerShell } from '../shell.ts';
+import { compareLogs, type Candidate, type Comparison } from './comparison.ts';
+import type { Replica } from './replica.ts';
 
 const RETRY_AFTER_MS = 500;
 

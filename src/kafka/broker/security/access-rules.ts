@@ -2,11 +2,11 @@
  * Access control lists with the rules of Kafka's StandardAuthorizer: who may do what with which resource. The metadata
  * contains each rule as settings of its own, so that two changes never overwrite each other.
  */
-import type { ResourceSettings } from '../../../metadata/model.js';
-import type { AlterSettings } from '../../../metadata/settings/resource-settings.js';
-import type { ViewImage } from '../../../metadata/watching/view-image.js';
-import type { ListenerInfo } from '../endpoints.js';
-import { includesAddress } from './address-ranges.js';
+import type { ResourceSettings } from '../../../metadata/model.ts';
+import type { AlterSettings } from '../../../metadata/settings/resource-settings.ts';
+import type { ViewImage } from '../../../metadata/watching/view-image.ts';
+import type { ListenerInfo } from '../endpoints.ts';
+import { includesAddress } from './address-ranges.ts';
 
 /** One rule in the words of `kafka-acls`, such as `TOPIC`, `PREFIXED`, `DESCRIBE_CONFIGS` and `ALLOW`. */
 export type Acl = Readonly<Record<keyof AccessRule, string>>;

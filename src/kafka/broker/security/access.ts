@@ -1,7 +1,7 @@
 /** What one client may do. Without ACLs, it may do everything. */
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { NOT_REQUESTED } from '../../protocol/fields.js';
-import type { Broker } from '../broker.js';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { NOT_REQUESTED } from '../../protocol/fields.ts';
+import type { Broker } from '../broker.ts';
 import {
   accessRulesIn,
   CLUSTER_NAME,
@@ -11,7 +11,7 @@ import {
   ResourceType,
   type AuthorizationConfig,
   type Client,
-} from './access-rules.js';
+} from './access-rules.ts';
 
 const SETTINGS = [Operation.DescribeConfigs, Operation.AlterConfigs];
 const CHANGES = [Operation.Create, Operation.Alter, Operation.Describe];

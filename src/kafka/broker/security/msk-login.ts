@@ -3,10 +3,10 @@
  * mechanism AWS_MSK_IAM, and as a URL under OAUTHBEARER. The user is the access key, and the password its secret.
  */
 import { createHash, createHmac } from 'node:crypto';
-import { isObject } from '../../../base/input/objects.js';
-import { isSameSecret } from '../../protocol/scram-proof.js';
-import type { SaslUsers } from './sasl-users.js';
-import type { TokenOwner } from './unsigned-token.js';
+import { isObject } from '../../../base/input/objects.ts';
+import { isSameSecret } from '../../protocol/scram-proof.ts';
+import type { SaslUsers } from './sasl-users.ts';
+import type { TokenOwner } from './unsigned-token.ts';
 
 export const MSK_VERSION = '2020_10_22';
 

@@ -1,5 +1,5 @@
 /** Kafka's `ssl.principal.mapping.rules`, which make the name of a user from the subject of a certificate. */
-import { translatePattern, type JavaPattern } from './java-pattern.js';
+import { translatePattern, type JavaPattern } from './java-pattern.ts';
 
 export const NAME_RULES = 'ssl.principal.mapping.rules';
 

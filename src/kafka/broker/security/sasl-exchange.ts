@@ -2,11 +2,11 @@
  * The server side of the SASL mechanisms PLAIN (RFC 4616), SCRAM (RFC 5802), OAUTHBEARER (RFC 7628) and AWS_MSK_IAM.
  * The client sends the first token, and the server responds to each.
  */
-import type { SaslMechanism, SaslUsers } from './sasl-users.js';
-import { isProof, serverSignature, type ScramMechanism } from '../../protocol/scram-proof.js';
-import { MSK_VERSION, readMskMessage, readMskToken } from './msk-login.js';
-import { readUnsignedToken, type TokenOwner } from './unsigned-token.js';
-import { WrongCredentials } from './wrong-credentials.js';
+import type { SaslMechanism, SaslUsers } from './sasl-users.ts';
+import { isProof, serverSignature, type ScramMechanism } from '../../protocol/scram-proof.ts';
+import { MSK_VERSION, readMskMessage, readMskToken } from './msk-login.ts';
+import { readUnsignedToken, type TokenOwner } from './unsigned-token.ts';
+import { WrongCredentials } from './wrong-credentials.ts';
 
 export interface SaslResponse extends Pick<TokenOwner, 'accessKey'> {
   readonly token: Uint8Array;

@@ -2,11 +2,11 @@
  * The users that may connect, and what each SASL mechanism needs to check their passwords. They come from the cluster's
  * options and from the Admin API, which takes precedence.
  */
-import { must } from '../../../base/errors/assert.js';
-import { isSameSecret, scramKeys, type ScramKeys, type ScramMechanism } from '../../protocol/scram-proof.js';
-import type { TokenRules } from './signed-token.js';
-import type { KeySources } from './signing-keys.js';
-import type { TokenOwner } from './unsigned-token.js';
+import { must } from '../../../base/errors/assert.ts';
+import { isSameSecret, scramKeys, type ScramKeys, type ScramMechanism } from '../../protocol/scram-proof.ts';
+import type { TokenRules } from './signed-token.ts';
+import type { KeySources } from './signing-keys.ts';
+import type { TokenOwner } from './unsigned-token.ts';
 
 export const PASSWORD_MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 /** These need no users, and may let any client in. So they are never a default. */
@@ -90,7 +90,7 @@ export class SaslUsers {
     this.#passwords = passwords;
     if (tokenRules === null) return;
     const sources = { readKeys: must(readKeys, 'a source of keys'), sleep: must(sleep, 'a timer for keys'), unixMs };
-    const check = import('./signed-token.js').then(({ createTokenCheck }) => createTokenCheck(tokenRules, sources));
+    const check = import('./signed-token.ts').then(({ createTokenCheck }) => createTokenCheck(tokenRules, sources));
     this.checkSigned = async (token) => (await check)(token);
   }
 

@@ -1,7 +1,7 @@
 /** The users that are created through the Admin API. The metadata stores their SCRAM keys, never a password. */
-import { HASHES, type ScramKeys, type ScramMechanism } from '../../protocol/scram-proof.js';
-import { settingsKey } from '../../../metadata/model.js';
-import type { ViewImage } from '../../../metadata/watching/view-image.js';
+import { HASHES, type ScramKeys, type ScramMechanism } from '../../protocol/scram-proof.ts';
+import { settingsKey } from '../../../metadata/model.ts';
+import type { ViewImage } from '../../../metadata/watching/view-image.ts';
 
 const STORED = /^iterations=(\d+),salt=([^,]*),stored_key=([^,]+),server_key=([^,]+)$/;
 

@@ -1,8 +1,8 @@
 /** Checks the signed JSON Web Tokens of OAUTHBEARER as Kafka's `BrokerJwtValidator` does. Loaded on first use. */
 import { errors, jwtVerify, type JWTPayload, type JWTVerifyGetKey, type JWTVerifyOptions } from 'jose';
-import { SigningKeys, type KeyLocation, type KeySources } from './signing-keys.js';
-import type { TokenOwner } from './unsigned-token.js';
-import { WrongCredentials } from './wrong-credentials.js';
+import { SigningKeys, type KeyLocation, type KeySources } from './signing-keys.ts';
+import type { TokenOwner } from './unsigned-token.ts';
+import { WrongCredentials } from './wrong-credentials.ts';
 
 /** What a signed token must have. */
 export interface TokenRules extends KeyLocation {

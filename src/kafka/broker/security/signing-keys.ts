@@ -1,9 +1,9 @@
 /** The public keys of an identity provider, which a broker caches as Kafka's `RefreshingHttpsJwks` does. */
 import { createLocalJWKSet, type JWK, type JWTVerifyGetKey } from 'jose';
-import { messageOf } from '../../../base/errors/errors.js';
-import { isObject } from '../../../base/input/objects.js';
-import type { ClientTls } from '../../../base/platform/http-client.js';
-import { WrongCredentials } from './wrong-credentials.js';
+import { messageOf } from '../../../base/errors/errors.ts';
+import { isObject } from '../../../base/input/objects.ts';
+import type { ClientTls } from '../../../base/platform/http-client.ts';
+import { WrongCredentials } from './wrong-credentials.ts';
 
 export interface KeyLocation {
   readonly keysUrl: string;

@@ -1,5 +1,5 @@
 /** Reads `max.connections.per.ip.overrides`, a list of HOST:COUNT. */
-import { elementsOf } from '../../../metadata/settings/setting-values.js';
+import { elementsOf } from '../../../metadata/settings/setting-values.ts';
 
 const OVERRIDE = /^\[?(\S+?)\]?\s*:\s*([+-]?\d{1,10})$/;
 

@@ -3,12 +3,12 @@
  * a row have no effect: `ignored-settings.ts` says what follows from that. `other-settings.ts` has what a row leaves
  * out.
  */
-import { must } from '../../../base/errors/assert.js';
-import { MAX_OFFSETS_PARTITIONS } from '../../../metadata/limits.js';
-import { CLUSTER_DEFAULTS, CLUSTER_SETTINGS } from '../../../metadata/settings/cluster-settings.js';
-import { MAX_LONG, MIN_LONG, type ValueRule } from '../../../metadata/settings/setting-values.js';
-import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.js';
-import { OTHER_SETTINGS, type SettingType } from './other-settings.js';
+import { must } from '../../../base/errors/assert.ts';
+import { MAX_OFFSETS_PARTITIONS } from '../../../metadata/limits.ts';
+import { CLUSTER_DEFAULTS, CLUSTER_SETTINGS } from '../../../metadata/settings/cluster-settings.ts';
+import { MAX_LONG, MIN_LONG, type ValueRule } from '../../../metadata/settings/setting-values.ts';
+import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.ts';
+import { OTHER_SETTINGS, type SettingType } from './other-settings.ts';
 
 /** The lowest and the highest value. */
 export type Range = readonly [number, number];

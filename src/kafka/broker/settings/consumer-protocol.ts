@@ -1,7 +1,7 @@
 /** What the settings of a broker say about the consumer protocol (KIP-848) and that of Kafka Streams. */
-import { ASSIGNOR_NAMES } from '../../../metadata/groups/assignors.js';
-import { elementsOf } from '../../../metadata/settings/setting-values.js';
-import type { EffectiveSettings } from './effective-settings.js';
+import { ASSIGNOR_NAMES } from '../../../metadata/groups/assignors.ts';
+import { elementsOf } from '../../../metadata/settings/setting-values.ts';
+import type { EffectiveSettings } from './effective-settings.ts';
 
 const OWN_CLASS = /^org\.apache\.kafka\.coordinator\.group\.assignor\.(Uniform|Range)Assignor$/;
 

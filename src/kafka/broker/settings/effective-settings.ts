@@ -2,13 +2,13 @@
  * The settings of one broker as Kafka ranks them: what a client has set for this broker, what it has set for all, what
  * was given at the start, and Kafka's default.
  */
-import { releaseOf, type Release } from '../../protocol/releases.js';
-import { settingsKey } from '../../../metadata/model.js';
-import { canonicalText } from '../../../metadata/settings/setting-values.js';
-import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.js';
-import type { ViewImage } from '../../../metadata/watching/view-image.js';
-import { findSetting, ruleOf, SETTINGS, type GivenLimits } from './catalog.js';
-import type { GivenTopicDefaults } from './topic-defaults.js';
+import { releaseOf, type Release } from '../../protocol/releases.ts';
+import { settingsKey } from '../../../metadata/model.ts';
+import { canonicalText } from '../../../metadata/settings/setting-values.ts';
+import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.ts';
+import type { ViewImage } from '../../../metadata/watching/view-image.ts';
+import { findSetting, ruleOf, SETTINGS, type GivenLimits } from './catalog.ts';
+import type { GivenTopicDefaults } from './topic-defaults.ts';
 
 /** Kafka's numbers for where a value comes from. */
 export const Source = { topic: 1, broker: 2, cluster: 3, option: 4, default: 5, group: 8 } as const;

@@ -2,10 +2,10 @@
  * The settings of groups in Kafka 4.4. Every group has all of them, even one that nobody has joined. A row without a
  * default takes the brokers' setting `group.<name>`, and `group.<type>.min.<rest>` and `max` bound it where they exist.
  */
-import { settingsKey } from '../../../metadata/model.js';
-import { canonicalText, elementsOf, MAX_INT, MAX_LONG } from '../../../metadata/settings/setting-values.js';
-import type { ViewImage } from '../../../metadata/watching/view-image.js';
-import type { EffectiveSettings } from './effective-settings.js';
+import { settingsKey } from '../../../metadata/model.ts';
+import { canonicalText, elementsOf, MAX_INT, MAX_LONG } from '../../../metadata/settings/setting-values.ts';
+import type { ViewImage } from '../../../metadata/watching/view-image.ts';
+import type { EffectiveSettings } from './effective-settings.ts';
 
 export interface GroupSettingRow {
   readonly type: 'int' | 'long' | 'boolean' | 'string' | 'list';

@@ -2,12 +2,12 @@
  * The settings of brokers that are the defaults of topics. As in Kafka, they are not stored with a topic, so they also
  * hold for topics that existed before they were given.
  */
-import { releaseOf, type Release } from '../../protocol/releases.js';
-import { InputReader } from '../../../metadata/input-reader.js';
-import { changedSettingsOf } from '../../../metadata/settings/kafka-settings.js';
-import type { TopicConfig } from '../../../metadata/model.js';
-import { MAX_LONG } from '../../../metadata/settings/setting-values.js';
-import { setByName } from '../../../metadata/settings/topic-config.js';
+import { releaseOf, type Release } from '../../protocol/releases.ts';
+import { InputReader } from '../../../metadata/input-reader.ts';
+import { changedSettingsOf } from '../../../metadata/settings/kafka-settings.ts';
+import type { TopicConfig } from '../../../metadata/model.ts';
+import { MAX_LONG } from '../../../metadata/settings/setting-values.ts';
+import { setByName } from '../../../metadata/settings/topic-config.ts';
 
 /** Validated values, by topic setting name. */
 export type GivenTopicDefaults = Readonly<Record<string, string>>;

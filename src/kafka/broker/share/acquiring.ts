@@ -1,10 +1,10 @@
 /** Finds the next messages of a share partition in its log. Only the batches with acquired messages are read. */
-import type { LogExtent } from '../log/partition-log.js';
-import type { StoredBatch } from '../log/segment.js';
-import { groupSetting } from '../settings/group-settings.js';
-import type { Acquired, Deliveries, LogBatch, Wanted } from './deliveries.js';
-import type { ShareHost } from './host.js';
-import type { SharePartition, SharePartitions } from './share-partitions.js';
+import type { LogExtent } from '../log/partition-log.ts';
+import type { StoredBatch } from '../log/segment.ts';
+import { groupSetting } from '../settings/group-settings.ts';
+import type { Acquired, Deliveries, LogBatch, Wanted } from './deliveries.ts';
+import type { ShareHost } from './host.ts';
+import type { SharePartition, SharePartitions } from './share-partitions.ts';
 
 type Host = ShareHost & { readonly sharePartitions: SharePartitions };
 type Limits = Pick<Wanted, 'maxRecords'> & { readonly maxBytes: number };

@@ -1,12 +1,12 @@
 /** Writes the messages that a share group has given up on to its dead-letter topic (KIP-1191). */
-import { batchOf, type KeyedMessage } from '../../protocol/records.js';
-import { batchesIn } from '../../protocol/record-batch.js';
-import { openValidRecords, type StoredRecord } from '../../protocol/stored-records.js';
-import type { Replica } from '../replication/replica.js';
-import { groupSetting } from '../settings/group-settings.js';
-import type { Acquired, Range } from './deliveries.js';
-import type { ShareHost } from './host.js';
-import type { LeaderCalls } from './leader-calls.js';
+import { batchOf, type KeyedMessage } from '../../protocol/records.ts';
+import { batchesIn } from '../../protocol/record-batch.ts';
+import { openValidRecords, type StoredRecord } from '../../protocol/stored-records.ts';
+import type { Replica } from '../replication/replica.ts';
+import { groupSetting } from '../settings/group-settings.ts';
+import type { Acquired, Range } from './deliveries.ts';
+import type { ShareHost } from './host.ts';
+import type { LeaderCalls } from './leader-calls.ts';
 
 const ENABLED = 'errors.deadletterqueue.group.enable';
 const NO_CONTENT = { key: null, value: null };

@@ -2,9 +2,9 @@
  * The in-flight messages of one share partition, from its start offset on: which member holds each, and its delivery
  * count. The rules are those of Kafka's share partitions. Pure: callers pass in batches and times.
  */
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import { decodeRuns, encodeRuns, type StoredState } from '../../../metadata/groups/share/stored-deliveries.js';
-import { countBefore } from '../log/binary-search.js';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import { decodeRuns, encodeRuns, type StoredState } from '../../../metadata/groups/share/stored-deliveries.ts';
+import { countBefore } from '../log/binary-search.ts';
 
 export const Acknowledgement = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const;
 

@@ -1,12 +1,12 @@
 /** What share groups need from their broker. Types only. */
-import type { TopicInfo } from '../../../metadata/model.js';
-import type { ViewImage } from '../../../metadata/watching/view-image.js';
-import type { Deadlines } from '../deadlines.js';
-import type { LogFolder } from '../log-folder.js';
-import type { CorrelationId } from '../replication/peer-messages.js';
-import type { Replica } from '../replication/replica.js';
-import type { EffectiveSettings } from '../settings/effective-settings.js';
-import type { BrokerOptions, BrokerShell } from '../shell.js';
+import type { TopicInfo } from '../../../metadata/model.ts';
+import type { ViewImage } from '../../../metadata/watching/view-image.ts';
+import type { Deadlines } from '../deadlines.ts';
+import type { LogFolder } from '../log-folder.ts';
+import type { CorrelationId } from '../replication/peer-messages.ts';
+import type { Replica } from '../replication/replica.ts';
+import type { EffectiveSettings } from '../settings/effective-settings.ts';
+import type { BrokerOptions, BrokerShell } from '../shell.ts';
 
 export interface ShareHost {
   readonly options: BrokerOptions;

@@ -1,7 +1,7 @@
 /** Asks the leader of a partition, which may be this broker, where the partition ends or to append a batch. */
-import { ErrorCode } from '../../protocol/error-codes.js';
-import type { PeerCall, PeerCalled, CorrelationId } from '../replication/peer-messages.js';
-import type { ShareHost } from './host.js';
+import { ErrorCode } from '../../protocol/error-codes.ts';
+import type { PeerCall, PeerCalled, CorrelationId } from '../replication/peer-messages.ts';
+import type { ShareHost } from './host.ts';
 
 const MAX_WAIT_MS = 5_000;
 

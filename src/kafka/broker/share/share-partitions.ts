@@ -2,15 +2,15 @@
  * The share partitions that this broker leads. Their locks exist only in memory. State that must survive the broker is
  * written to the metadata, one operation at a time, each containing all changes since the previous one.
  */
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import type { ShareWrite, ShareWritten } from '../../../metadata/groups/share/state-operations.js';
-import type { Leadership } from '../replication/leadership.js';
-import type { Replica } from '../replication/replica.js';
-import { groupSetting, resetDurationMs } from '../settings/group-settings.js';
-import { sendDeadLetters } from './dead-letters.js';
-import { Deliveries, type ShareRules } from './deliveries.js';
-import type { ShareHost } from './host.js';
-import { LeaderCalls } from './leader-calls.js';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import type { ShareWrite, ShareWritten } from '../../../metadata/groups/share/state-operations.ts';
+import type { Leadership } from '../replication/leadership.ts';
+import type { Replica } from '../replication/replica.ts';
+import { groupSetting, resetDurationMs } from '../settings/group-settings.ts';
+import { sendDeadLetters } from './dead-letters.ts';
+import { Deliveries, type ShareRules } from './deliveries.ts';
+import type { ShareHost } from './host.ts';
+import { LeaderCalls } from './leader-calls.ts';
 
 const RETRY_MS = 200;
 /** The size limit of the writes in one operation. An operation has at most 1 MiB, and one write up to 100 kB. */

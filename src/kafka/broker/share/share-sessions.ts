@@ -1,9 +1,9 @@
 /**
  * The share sessions of one broker. Each belongs to a member and its connection, and has the partitions that it reads.
  */
-import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.js';
-import type { ShareHost } from './host.js';
-import type { SharePartitions } from './share-partitions.js';
+import { ErrorCode, type ErrorNumber } from '../../protocol/error-codes.ts';
+import type { ShareHost } from './host.ts';
+import type { SharePartitions } from './share-partitions.ts';
 
 export const OPENING_EPOCH = 0;
 export const CLOSING_EPOCH = -1;

@@ -1,10 +1,10 @@
 /** A broker's part in `cluster.clear()`: it deletes messages, and tracks which logs have changed since. */
-import { abortHanging } from '../hanging-transactions.js';
-import type { LogFolder } from '../log-folder.js';
-import type { PartitionKey } from '../log/partition-state.js';
-import type { Replica } from '../replication/replica.js';
-import type { BrokerShell } from '../shell.js';
-import { NOTHING_CLEARED, type ClearedOffsets } from './cleared-offsets.js';
+import { abortHanging } from '../hanging-transactions.ts';
+import type { LogFolder } from '../log-folder.ts';
+import type { PartitionKey } from '../log/partition-state.ts';
+import type { Replica } from '../replication/replica.ts';
+import type { BrokerShell } from '../shell.ts';
+import { NOTHING_CLEARED, type ClearedOffsets } from './cleared-offsets.ts';
 
 interface Host {
   readonly shell: BrokerShell;

@@ -2,8 +2,8 @@
  * Up to which offset `cluster.clear()` has deleted the messages of each partition. A consumer that was behind skips
  * that gap without an error. Messages that anything else deletes afterwards are out of range, as in Kafka.
  */
-import type { PartitionKey } from '../log/partition-state.js';
-import type { Replica } from '../replication/replica.js';
+import type { PartitionKey } from '../log/partition-state.ts';
+import type { Replica } from '../replication/replica.ts';
 
 export interface ClearedOffsets {
   readonly ends: ReadonlyMap<PartitionKey, number>;

@@ -3,17 +3,17 @@
  * changes no result: a client that fetches only once takes an empty response for a timeout, and some derive deadlines
  * from the heartbeat interval. It follows the connections only if it is eager.
  */
-import type { RequestOf } from '../../protocol/api.js';
-import type { Request, RequestHeader } from '../../protocol/frames.js';
-import { apiVersions } from '../../protocol/schemas/cluster.js';
-import { leaveGroup } from '../../protocol/schemas/groups.js';
-import { fetch } from '../../protocol/schemas/records.js';
-import { shareFetch } from '../../protocol/schemas/share-records.js';
-import type { Deadlines } from '../deadlines.js';
-import { isIncremental } from '../fetch-sessions.js';
-import { nameClient, type Findings } from '../findings/findings.js';
-import { MemberConnections, type MemberConnection, type MembersBroker } from './member-connections.js';
-import { groupSetting, isGroupSettingGiven } from '../settings/group-settings.js';
+import type { RequestOf } from '../../protocol/api.ts';
+import type { Request, RequestHeader } from '../../protocol/frames.ts';
+import { apiVersions } from '../../protocol/schemas/cluster.ts';
+import { leaveGroup } from '../../protocol/schemas/groups.ts';
+import { fetch } from '../../protocol/schemas/records.ts';
+import { shareFetch } from '../../protocol/schemas/share-records.ts';
+import type { Deadlines } from '../deadlines.ts';
+import { isIncremental } from '../fetch-sessions.ts';
+import { nameClient, type Findings } from '../findings/findings.ts';
+import { MemberConnections, type MemberConnection, type MembersBroker } from './member-connections.ts';
+import { groupSetting, isGroupSettingGiven } from '../settings/group-settings.ts';
 
 const SHORTEST_MS = 10;
 /** The longest shortened wait. Idle consumers poll at this interval, which determines their cost. */

@@ -3,9 +3,9 @@
  * but some clients never look again for a topic that was missing when their group began. So the members also wait for
  * their missing topics, for as long as Kafka's delay would have lasted.
  */
-import type { ViewImage } from '../../../metadata/watching/view-image.js';
-import type { Deadlines } from '../deadlines.js';
-import type { BrokerOptions, BrokerShell } from '../shell.js';
+import type { ViewImage } from '../../../metadata/watching/view-image.ts';
+import type { Deadlines } from '../deadlines.ts';
+import type { BrokerOptions, BrokerShell } from '../shell.ts';
 
 interface Broker {
   readonly options: BrokerOptions;

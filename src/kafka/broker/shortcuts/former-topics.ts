@@ -2,8 +2,8 @@
  * What consumers were reading when a reset deleted the topics. One that went on at its old position in the new topic of
  * the same name would silently skip messages. Its first such fetch is out of range instead, so it takes a new position.
  */
-import type { NamedPartition, PartitionState } from '../log/partition-state.js';
-import { partitionId } from '../../../metadata/model.js';
+import type { NamedPartition, PartitionState } from '../log/partition-state.ts';
+import { partitionId } from '../../../metadata/model.ts';
 
 /** Consumers have fetched again within this time. A later fetch at the same offset comes from a seek. */
 const REMEMBERED_MS = 10_000;

@@ -4,20 +4,20 @@
  * that fetches one of those partitions is attributed to the member. Any other connection stays unattributed for as long
  * as it is open.
  */
-import type { RequestOf, ResponseOf } from '../../protocol/api.js';
-import type { Request } from '../../protocol/frames.js';
-import { consumerGroupHeartbeat, joinGroup, syncGroup } from '../../protocol/schemas/groups.js';
-import type { fetch } from '../../protocol/schemas/records.js';
-import { bytesToText } from '../../../metadata/groups/bytes-as-text.js';
-import { readAssignment } from '../../../metadata/groups/consumer-data.js';
-import type { TopicRecord } from '../../../metadata/image.js';
-import { partitionId } from '../../../metadata/model.js';
-import type { ViewImage } from '../../../metadata/watching/view-image.js';
-import { setNewest } from '../../../base/collections/recent-map.js';
-import type { PeerAssigned } from '../replication/peer-messages.js';
-import { groupSetting } from '../settings/group-settings.js';
-import type { EffectiveSettings } from '../settings/effective-settings.js';
-import type { BrokerOptions, BrokerShell } from '../shell.js';
+import type { RequestOf, ResponseOf } from '../../protocol/api.ts';
+import type { Request } from '../../protocol/frames.ts';
+import { consumerGroupHeartbeat, joinGroup, syncGroup } from '../../protocol/schemas/groups.ts';
+import type { fetch } from '../../protocol/schemas/records.ts';
+import { bytesToText } from '../../../metadata/groups/bytes-as-text.ts';
+import { readAssignment } from '../../../metadata/groups/consumer-data.ts';
+import type { TopicRecord } from '../../../metadata/image.ts';
+import { partitionId } from '../../../metadata/model.ts';
+import type { ViewImage } from '../../../metadata/watching/view-image.ts';
+import { setNewest } from '../../../base/collections/recent-map.ts';
+import type { PeerAssigned } from '../replication/peer-messages.ts';
+import { groupSetting } from '../settings/group-settings.ts';
+import type { EffectiveSettings } from '../settings/effective-settings.ts';
+import type { BrokerOptions, BrokerShell } from '../shell.ts';
 
 /** The limit on tracked members. Fetches of members beyond it are not shortened. */
 const MAX_MEMBERS = 1_000;

@@ -1,6 +1,6 @@
 /** The parts of node-forge that read stores. It is loaded with the first store that is not PEM. */
 import { createRequire } from 'node:module';
-import { must } from '../../../base/errors/assert.js';
+import { must } from '../../../base/errors/assert.ts';
 
 /** node-forge stores bytes in strings, one per character. */
 export interface Asn1 {

@@ -1,8 +1,8 @@
 /** Reads Java's own format for keystores: a list of entries, and a SHA-1 of the password and all bytes before it. */
 import { createHash, createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
-import { ByteReader } from '../../protocol/bytes.js';
-import { at, bytesOf, parse } from './asn1.js';
-import { wrongPassword, type Store, type StoredKey } from './store.js';
+import { ByteReader } from '../../protocol/bytes.ts';
+import { at, bytesOf, parse } from './asn1.ts';
+import { wrongPassword, type Store, type StoredKey } from './store.ts';
 
 const HASH_BYTES = 20;
 const KEY_ENTRY = 1;

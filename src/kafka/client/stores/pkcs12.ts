@@ -3,8 +3,8 @@
  * trusts every authority in a keystore.
  */
 import { createHmac, createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
-import { at, bytesOf, encode, forge, membersOf, oidOf, parse, type Asn1 } from './asn1.js';
-import { UnreadableStore, wrongPassword, type Store } from './store.js';
+import { at, bytesOf, encode, forge, membersOf, oidOf, parse, type Asn1 } from './asn1.ts';
+import { UnreadableStore, wrongPassword, type Store } from './store.ts';
 
 const ENCRYPTED_DATA = '1.2.840.113549.1.7.6';
 const PBES2 = '1.2.840.113549.1.5.13';

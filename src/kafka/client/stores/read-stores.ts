@@ -3,10 +3,10 @@
  * are called JKS are often PKCS12, and Java reads them all the same. Both functions throw `UnreadableStore`.
  */
 import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
-import { strictPem } from '../pem-text.js';
-import { readJks } from './jks.js';
-import { readPkcs12 } from './pkcs12.js';
-import { UnreadableStore, type Store, type StoredKey } from './store.js';
+import { strictPem } from '../pem-text.ts';
+import { readJks } from './jks.ts';
+import { readPkcs12 } from './pkcs12.ts';
+import { UnreadableStore, type Store, type StoredKey } from './store.ts';
 
 export interface Passwords {
   readonly ofStore: string | undefined;

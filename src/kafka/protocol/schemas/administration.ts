@@ -1,5 +1,5 @@
 /** APIs that change topics and partitions, their settings and their replicas. */
-import { api } from '../api.js';
+import { api } from '../api.ts';
 import {
   bool,
   int16,
@@ -15,7 +15,7 @@ import {
   strings,
   stringsOrNull,
   uuid,
-} from '../fields.js';
+} from '../fields.ts';
 
 export const createTopics = api(
   [19, 'CreateTopics'],

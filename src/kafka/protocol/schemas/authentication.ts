@@ -1,6 +1,6 @@
 /** APIs with which a client authenticates. They carry the messages of a SASL mechanism. */
-import { api } from '../api.js';
-import { bytes, int16, int64, string, stringOrNull, strings } from '../fields.js';
+import { api } from '../api.ts';
+import { bytes, int16, int64, string, stringOrNull, strings } from '../fields.ts';
 
 export const saslHandshake = api(
   [17, 'SaslHandshake'],

@@ -1,5 +1,5 @@
 /** APIs that describe the cluster to clients: versions, brokers, topics and leaders. */
-import { api } from '../api.js';
+import { api } from '../api.ts';
 import {
   authorizedOperations,
   bool,
@@ -17,7 +17,7 @@ import {
   stringOrNull,
   uint16,
   uuid,
-} from '../fields.js';
+} from '../fields.ts';
 
 export const apiVersions = api(
   [18, 'ApiVersions'],

@@ -1,5 +1,5 @@
 /** APIs for consumer groups: coordinators, members and offsets. */
-import { api } from '../api.js';
+import { api } from '../api.ts';
 import {
   authorizedOperations,
   bool,
@@ -18,7 +18,7 @@ import {
   strings,
   stringsOrNull,
   uuid,
-} from '../fields.js';
+} from '../fields.ts';
 
 export const findCoordinator = api(
   [10, 'FindCoordinator'],

@@ -12,7 +12,7 @@ import {
   tagged,
   uuid,
   type Draft,
-} from '../fields.js';
+} from '../fields.ts';
 
 const ofGroup = { groupId: string() };
 const ofMember = { groupId: string(), memberId: string() };

@@ -1,7 +1,7 @@
 /**
  * APIs for what only the operators of a real cluster set up: tokens, disks, features, and the members of the cluster.
  */
-import { api } from '../api.js';
+import { api } from '../api.ts';
 import {
   bool,
   bytes,
@@ -17,7 +17,7 @@ import {
   uint16,
   uuid,
   type Fields,
-} from '../fields.js';
+} from '../fields.ts';
 
 const throttleTimeMs = int32('0+', 0);
 const outcome = { throttleTimeMs, errorCode: int16(), errorMessage: stringOrNull() };

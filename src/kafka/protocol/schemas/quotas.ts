@@ -1,6 +1,6 @@
 /** APIs for the limits of clients. */
-import { api } from '../api.js';
-import { bool, float64, int16, int32, int8, list, listOrNull, string, stringOrNull } from '../fields.js';
+import { api } from '../api.ts';
+import { bool, float64, int16, int32, int8, list, listOrNull, string, stringOrNull } from '../fields.ts';
 
 const entity = list({ entityType: string(), entityName: stringOrNull() });
 

@@ -1,5 +1,5 @@
 /** APIs for messages: writing, reading, deleting, and finding offsets by time or epoch. */
-import { api } from '../api.js';
+import { api } from '../api.ts';
 import {
   bytesOrNull,
   int16,
@@ -15,7 +15,7 @@ import {
   string,
   stringOrNull,
   uuid,
-} from '../fields.js';
+} from '../fields.ts';
 
 const leader = { leaderId: int32(), leaderEpoch: int32() };
 /** The new leader's address, so that a client needs no Metadata request (KIP-951). */

@@ -1,6 +1,6 @@
 /** APIs that change who may connect to the brokers, and what each client may do. */
-import { api } from '../api.js';
-import { bytes, int16, int32, int8, list, listOrNull, string, stringOrNull } from '../fields.js';
+import { api } from '../api.ts';
+import { bytes, int16, int32, int8, list, listOrNull, string, stringOrNull } from '../fields.ts';
 
 export const describeUserScramCredentials = api(
   [50, 'DescribeUserScramCredentials'],

@@ -1,5 +1,5 @@
 /** APIs for the members of share groups (KIP-932). */
-import { api } from '../api.js';
+import { api } from '../api.ts';
 import {
   authorizedOperations,
   bool,
@@ -14,7 +14,7 @@ import {
   structure,
   structureOrNull,
   uuid,
-} from '../fields.js';
+} from '../fields.ts';
 
 /** Member epochs: 0 to join, -1 to leave. Null stands for what has not changed since the last heartbeat. */
 export const shareGroupHeartbeat = api(

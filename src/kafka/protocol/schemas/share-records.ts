@@ -1,5 +1,5 @@
 /** The APIs with which share groups read and acknowledge messages (KIP-932), and those for their start offsets. */
-import { api } from '../api.js';
+import { api } from '../api.ts';
 import {
   bool,
   bytesOrNull,
@@ -15,7 +15,7 @@ import {
   stringOrNull,
   structure,
   uuid,
-} from '../fields.js';
+} from '../fields.ts';
 
 const throttleTimeMs = int32('0+', 0);
 const outcome = { errorCode: int16('0+', 0), errorMessage: stringOrNull() };

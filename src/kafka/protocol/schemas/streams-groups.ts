@@ -1,5 +1,5 @@
 /** APIs for the groups of Kafka Streams (KIP-1071). */
-import { api } from '../api.js';
+import { api } from '../api.ts';
 import {
   authorizedOperations,
   bool,
@@ -16,7 +16,7 @@ import {
   structure,
   structureOrNull,
   uint16,
-} from '../fields.js';
+} from '../fields.ts';
 
 const keyValue = { key: string(), value: string() };
 const endpoint = { host: string(), port: uint16() };

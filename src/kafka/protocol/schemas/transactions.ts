@@ -1,6 +1,6 @@
 /** APIs for transactions. */
-import { api } from '../api.js';
-import { bool, int16, int32, int64, list, numbers, optional, string, stringOrNull, strings, uuid } from '../fields.js';
+import { api } from '../api.ts';
+import { bool, int16, int32, int64, list, numbers, optional, string, stringOrNull, strings, uuid } from '../fields.ts';
 
 const producer = { transactionalId: string(), producerId: int64(), producerEpoch: int16() };
 

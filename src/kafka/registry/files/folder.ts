@@ -1,13 +1,13 @@
 /** Reads the schema files of a project's folder, and registers them. */
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
-import { ClusterError, invalid } from '../../../base/errors/errors.js';
-import { causeOf, codeOf } from '../../../base/errors/system-errors.js';
-import { decodeText, withLineFeeds } from '../../../base/input/text-input.js';
-import type { SendToRegistry } from '../host-messages.js';
-import { planFiles, type PlannedFile, type TextFile } from './plan.js';
-import { IncompatibleSchema, register, type Registered } from './requests.js';
-import type { Unresolved } from '../formats/format.js';
+import { ClusterError, invalid } from '../../../base/errors/errors.ts';
+import { causeOf, codeOf } from '../../../base/errors/system-errors.ts';
+import { decodeText, withLineFeeds } from '../../../base/input/text-input.ts';
+import type { SendToRegistry } from '../host-messages.ts';
+import { planFiles, type PlannedFile, type TextFile } from './plan.ts';
+import { IncompatibleSchema, register, type Registered } from './requests.ts';
+import type { Unresolved } from '../formats/format.ts';
 
 const MAX_ENTRIES = 50_000;
 const MAX_FILES = 2_000;

@@ -2,8 +2,8 @@
  * Extracts a schema's format and names from its text, without the format libraries. It does not validate: for broken
  * input it finds what it can, and the registry reports the error.
  */
-import { isObject } from '../../../base/input/objects.js';
-import type { SchemaType } from '../formats/format.js';
+import { isObject } from '../../../base/input/objects.ts';
+import type { SchemaType } from '../formats/format.ts';
 
 export interface Outline {
   /** The full name of an Avro type, or the `$id` of a JSON Schema. */

@@ -4,9 +4,9 @@
  */
 import { posix } from 'node:path';
 import { unescape } from 'node:querystring';
-import { ClusterError, invalid } from '../../../base/errors/errors.js';
-import type { SchemaType } from '../formats/format.js';
-import { mayBeJsonSchema, outlineOf, recognize, type Outline } from './outline.js';
+import { ClusterError, invalid } from '../../../base/errors/errors.ts';
+import type { SchemaType } from '../formats/format.ts';
+import { mayBeJsonSchema, outlineOf, recognize, type Outline } from './outline.ts';
 
 export interface TextFile {
   /** The path relative to the folder, with forward slashes. */

@@ -1,8 +1,8 @@
 /** Registers and checks a schema over the REST API, and turns the registry's reasons into readable sentences. */
-import { ClusterError, invalid } from '../../../base/errors/errors.js';
-import type { Reference, SchemaText } from '../formats/parse-schema.js';
-import type { SendToRegistry } from '../host-messages.js';
-import { outlineOf } from './outline.js';
+import { ClusterError, invalid } from '../../../base/errors/errors.ts';
+import type { Reference, SchemaText } from '../formats/parse-schema.ts';
+import type { SendToRegistry } from '../host-messages.ts';
+import { outlineOf } from './outline.ts';
 
 export interface Registered {
   readonly subject: string;

@@ -2,8 +2,8 @@
  * JSON as Jackson reads and writes it, the library behind Confluent's texts. `JSON.parse` would round long numbers,
  * take `1.0` for `1`, and move the keys that look like numbers to the front.
  */
-import { InvalidSchema } from './format.js';
-import { MAX_DECODED_VALUES, MAX_DEPTH } from './limits.js';
+import { InvalidSchema } from './format.ts';
+import { MAX_DECODED_VALUES, MAX_DEPTH } from './limits.ts';
 
 export type Json = null | boolean | string | Numeral | Json[] | Fields;
 export type Fields = Map<string, Json>;

@@ -1,9 +1,9 @@
 /** Parses a schema of any type, together with those that it refers to. */
-import { parseAvro } from './avro/parse.js';
-import { InvalidSchema, type ParsedSchema, type ParseSchema, type SchemaType } from './format.js';
-import { parseJsonSchema } from './json/parse.js';
-import { MAX_REFERENCES, MAX_REFERRED_BYTES, MAX_SCHEMA_BYTES } from './limits.js';
-import { parseProtobuf } from './protobuf/parse.js';
+import { parseAvro } from './avro/parse.ts';
+import { InvalidSchema, type ParsedSchema, type ParseSchema, type SchemaType } from './format.ts';
+import { parseJsonSchema } from './json/parse.ts';
+import { MAX_REFERENCES, MAX_REFERRED_BYTES, MAX_SCHEMA_BYTES } from './limits.ts';
+import { parseProtobuf } from './protobuf/parse.ts';
 
 export interface Reference {
   /** What the schema calls it: the name of an Avro type, the path of an import, or the URL in a `$ref`. */

@@ -1,8 +1,8 @@
 /** Code generated from the table of the HTTP API by npm run generate. DO NOT EDIT. */
-import type { RequestFault } from '../../../index.js';
-import { checkArguments, fromLibrary } from './arguments.js';
-import { hideOwnFrames } from './caller-stack.js';
-import type { Client } from './client.js';
+import type { RequestFault } from '../../../index.ts';
+import { checkArguments, fromLibrary } from './arguments.ts';
+import { hideOwnFrames } from './caller-stack.ts';
+import type { Client } from './client.ts';
 
 export interface NodeStatus {
   id: number;

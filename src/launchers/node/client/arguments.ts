@@ -1,7 +1,7 @@
 /** Refuses arguments that would have no effect, and converts the library's call signatures to the launchers'. */
 import { types } from 'node:util';
-import { invalid } from '../../../base/errors/errors.js';
-import { isObject } from '../../../base/input/objects.js';
+import { invalid } from '../../../base/errors/errors.ts';
+import { isObject } from '../../../base/input/objects.ts';
 
 type Given = readonly unknown[];
 

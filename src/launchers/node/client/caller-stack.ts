@@ -1,7 +1,7 @@
 /** Makes errors point at the line of the test that has called us, and not into Conclave. */
 import { types } from 'node:util';
-import { withUserFrames } from '../../../base/errors/user-frames.js';
-import { callBound, withoutAddedArguments } from './arguments.js';
+import { withUserFrames } from '../../../base/errors/user-frames.ts';
+import { callBound, withoutAddedArguments } from './arguments.ts';
 
 type Callable = (...given: never[]) => unknown;
 

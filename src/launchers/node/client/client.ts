@@ -1,10 +1,10 @@
 /** Turns calls into requests to the service, and its responses into results and errors. */
 import { types } from 'node:util';
-import { ClusterError, invalid, messageOf, type ErrorValue } from '../../../base/errors/errors.js';
-import type { Cluster } from '../../../index.js';
-import type { SendToService, ServiceResponse, ServiceRequest } from '../../../service/direct-calls.js';
-import { DEFAULT_WAITS_MS } from './default-waits.js';
-import { sleep } from '../../../base/time/sleep.js';
+import { ClusterError, invalid, messageOf, type ErrorValue } from '../../../base/errors/errors.ts';
+import type { Cluster } from '../../../index.ts';
+import type { SendToService, ServiceResponse, ServiceRequest } from '../../../service/direct-calls.ts';
+import { DEFAULT_WAITS_MS } from './default-waits.ts';
+import { sleep } from '../../../base/time/sleep.ts';
 
 interface Reached {
   /** Null if the cluster is borrowed from another process. */

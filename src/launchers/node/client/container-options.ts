@@ -1,7 +1,7 @@
 /** Turns the environment and the ports of a `KafkaContainer` into the options of a launcher. */
-import { settingsIn } from '../../../cli/input/image-environment.js';
-import type { LaunchOptions } from '../../../cli/launch/launch-command.js';
-import { isBrokerSetting } from '../../../index.js';
+import { settingsIn } from '../../../cli/input/image-environment.ts';
+import type { LaunchOptions } from '../../../cli/launch/launch-command.ts';
+import { isBrokerSetting } from '../../../index.ts';
 
 const PROTOCOL_MAP = 'listener.security.protocol.map';
 /** Settings for the container's networking. Testcontainers itself replaces most of them. */

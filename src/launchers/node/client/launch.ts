@@ -1,9 +1,9 @@
 /** Does in the process of the test what `conclave launch` does for the other launchers. */
 import { threadId } from 'node:worker_threads';
-import { CommandError, ExitCode } from '../../../cli/errors.js';
-import { acquire, type Acquired } from '../../../cli/launch/acquire.js';
-import { requestFor, type LaunchOptions } from '../../../cli/launch/launch-command.js';
-import { ClusterError } from '../../../base/errors/errors.js';
+import { CommandError, ExitCode } from '../../../cli/errors.ts';
+import { acquire, type Acquired } from '../../../cli/launch/acquire.ts';
+import { requestFor, type LaunchOptions } from '../../../cli/launch/launch-command.ts';
+import { ClusterError } from '../../../base/errors/errors.ts';
 
 /** `preferred`: options for a newly started cluster. A cluster borrowed from `conclave run` or `drill` may differ. */
 export async function launchHere(

@@ -2,13 +2,13 @@
  * The cluster object that a test gets. Its methods call routes of the service, so they also work with a cluster of
  * `conclave run` or `drill`.
  */
-import type { Cluster } from '../../../cluster/cluster.js';
-import { invalid } from '../../../base/errors/errors.js';
-import { ClusterCalls, type ClusterOptions, type ConsumerGroup } from './api.js';
-import { checkArguments } from './arguments.js';
-import { hideOwnFrames } from './caller-stack.js';
-import type { Client } from './client.js';
-import { Topic } from './topic.js';
+import type { Cluster } from '../../../cluster/cluster.ts';
+import { invalid } from '../../../base/errors/errors.ts';
+import { ClusterCalls, type ClusterOptions, type ConsumerGroup } from './api.ts';
+import { checkArguments } from './arguments.ts';
+import { hideOwnFrames } from './caller-stack.ts';
+import type { Client } from './client.ts';
+import { Topic } from './topic.ts';
 
 export interface TestClusterOptions extends Omit<ClusterOptions, 'betweenTests' | 'settings'> {
   /** The number of Raft nodes. With `brokers: 0`, the cluster has only these. Default: 1. */

@@ -1,5 +1,5 @@
 /** Sends and reads messages through the service, with the library's argument and result types. */
-import { readMessages, type PlainMessage } from '../../../cluster/kafka/helpers/new-messages.js';
+import { readMessages, type PlainMessage } from '../../../cluster/kafka/helpers/new-messages.ts';
 import {
   readSelection,
   SELECTION,
@@ -7,8 +7,8 @@ import {
   type MessageOptions,
   type NewMessage,
   type TopicMessage,
-} from '../../../cluster/kafka/helpers/topic-messages.js';
-import { decodedJson, parseJson } from '../../../base/text/exact-json.js';
+} from '../../../cluster/kafka/helpers/topic-messages.ts';
+import { decodedJson, parseJson } from '../../../base/text/exact-json.ts';
 import {
   TopicCalls,
   type Message,
@@ -16,9 +16,9 @@ import {
   type SendOptions,
   type TracedMessage,
   type Written,
-} from './api.js';
-import { checkArguments } from './arguments.js';
-import { hideOwnFrames } from './caller-stack.js';
+} from './api.ts';
+import { checkArguments } from './arguments.ts';
+import { hideOwnFrames } from './caller-stack.ts';
 
 type Sendable = string | Uint8Array | NewMessage<unknown>;
 

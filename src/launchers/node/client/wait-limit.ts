@@ -1,5 +1,5 @@
 /** Limits the waits that have no timeout of their own, so that they fail with their cause before their test does. */
-import { performance } from '../../../base/time/real-time.js';
+import { performance } from '../../../base/time/real-time.ts';
 
 /** The share of the remaining time that a wait leaves for finding the cause of a failure, and for later steps. */
 const SPARE_SHARE = 0.2;

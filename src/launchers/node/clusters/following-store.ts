@@ -1,7 +1,7 @@
 /** The store of a file or a set-up under `testStore()`. Each of its calls goes to the cluster of the running test. */
-import type { MetadataStore, MetadataView } from '../../../index.js';
-import type { DiscardedSetUp } from '../isolation/discarded-set-up.js';
-import { GROUP_METHODS, STORE_METHODS } from './store-methods.js';
+import type { MetadataStore, MetadataView } from '../../../index.ts';
+import type { DiscardedSetUp } from '../isolation/discarded-set-up.ts';
+import { GROUP_METHODS, STORE_METHODS } from './store-methods.ts';
 
 type WhenStarted = (call: () => unknown) => Promise<unknown>;
 

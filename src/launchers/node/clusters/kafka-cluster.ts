@@ -1,16 +1,16 @@
 /** The cluster of `testCluster()` with Kafka's metadata. It lasts for all tests, and its service empties it. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import type { Acquired } from '../../../cli/launch/acquire.js';
-import { clusterInternals, type ClusterInternals } from '../../../cluster/internals.js';
-import { must } from '../../../base/errors/assert.js';
-import { invalid, messageOf } from '../../../base/errors/errors.js';
-import { clearTimeout, setTimeout } from '../../../base/time/real-time.js';
-import { Client } from '../client/client.js';
-import type { Hooks } from '../isolation/isolation.js';
-import { launchHere } from '../client/launch.js';
-import { checkBetweenTests, type ClusterOwner, type ManagedCluster } from './managed-cluster.js';
-import { TestCluster, type TestClusterOptions } from '../client/test-cluster.js';
+import type { Acquired } from '../../../cli/launch/acquire.ts';
+import { clusterInternals, type ClusterInternals } from '../../../cluster/internals.ts';
+import { must } from '../../../base/errors/assert.ts';
+import { invalid, messageOf } from '../../../base/errors/errors.ts';
+import { clearTimeout, setTimeout } from '../../../base/time/real-time.ts';
+import { Client } from '../client/client.ts';
+import type { Hooks } from '../isolation/isolation.ts';
+import { launchHere } from '../client/launch.ts';
+import { checkBetweenTests, type ClusterOwner, type ManagedCluster } from './managed-cluster.ts';
+import { TestCluster, type TestClusterOptions } from '../client/test-cluster.ts';
 
 const REPORT_TIMEOUT_MS = 20_000;
 const NOT_STARTED =

@@ -1,7 +1,7 @@
 /** What a fixture needs from its cluster, whether that runs Kafka or a user's state machine. */
-import { invalid } from '../../../base/errors/errors.js';
-import type { ConcurrentTests } from '../isolation/concurrent-tests.js';
-import type { Steps } from '../isolation/isolation.js';
+import { invalid } from '../../../base/errors/errors.ts';
+import type { ConcurrentTests } from '../isolation/concurrent-tests.ts';
+import type { Steps } from '../isolation/isolation.ts';
 
 export interface ManagedCluster extends Steps {
   /** Creates an object through which tests use the cluster. */

@@ -1,6 +1,6 @@
 /** The names of the store's methods, so that a launcher need not load the store before it starts a cluster. */
-import type { MetadataStore } from '../../../index.js';
-import { METHOD_FORMS } from '../../../metadata/store/method-forms.js';
+import type { MetadataStore } from '../../../index.ts';
+import { METHOD_FORMS } from '../../../metadata/store/method-forms.ts';
 
 const GROUPS = 'groups.';
 const NAMED = [...new Set(Object.values(METHOD_FORMS).map((form) => form.slice(0, form.indexOf('('))))];

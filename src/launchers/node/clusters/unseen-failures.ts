@@ -3,8 +3,8 @@
  * the test in a status, an event, the report of `verify()` or the error of a call does not fail it.
  */
 import { types } from 'node:util';
-import { DIVERGENCE, type MachineFailure } from '../../../cluster/replicas/machine-failures.js';
-import { ClusterError } from '../../../base/errors/errors.js';
+import { DIVERGENCE, type MachineFailure } from '../../../cluster/replicas/machine-failures.ts';
+import { ClusterError } from '../../../base/errors/errors.ts';
 import type {
   ClusterEvent,
   ClusterMetrics,
@@ -12,7 +12,7 @@ import type {
   NodeHandle,
   NodeStatus,
   VerifyReport,
-} from '../../../index.js';
+} from '../../../index.ts';
 
 export class UnseenFailures {
   readonly #list: () => readonly MachineFailure[];

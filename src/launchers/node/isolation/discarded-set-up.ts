@@ -1,6 +1,6 @@
 /** Warns of what a set-up loses where each test gets a new cluster: its writes, watches, views and Kafka clients. */
-import { warn } from '../../../base/errors/warn.js';
-import { NODE_EACH_TEST_HOOK as REMEDY } from '../../../service/isolation/set-up-faults.js';
+import { warn } from '../../../base/errors/warn.ts';
+import { NODE_EACH_TEST_HOOK as REMEDY } from '../../../service/isolation/set-up-faults.ts';
 
 type Loss = 'write' | 'watch' | 'client' | 'address';
 

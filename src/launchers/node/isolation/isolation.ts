@@ -2,7 +2,7 @@
  * Decides when the cluster is emptied, and what joins its baseline. Whatever runs at the same time shares the cluster,
  * so it is emptied only while no test and no hook of a group is running.
  */
-import { messageOf } from '../../../base/errors/errors.js';
+import { messageOf } from '../../../base/errors/errors.ts';
 
 /** The `beforeAll` or the `afterAll` hooks of one group. */
 export type Hooks = 'set-up' | 'teardown';

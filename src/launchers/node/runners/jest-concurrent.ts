@@ -4,9 +4,9 @@
  * wait for them.
  */
 import { types } from 'node:util';
-import { clearTimeout, setImmediate, setTimeout } from '../../../base/time/real-time.js';
-import type { Fixture } from '../fixture.js';
-import { blocksIn, hookOf, type Block, type CircusState, type Hook, type Test } from './jest-state.js';
+import { clearTimeout, setImmediate, setTimeout } from '../../../base/time/real-time.ts';
+import type { Fixture } from '../fixture.ts';
+import { blocksIn, hookOf, type Block, type CircusState, type Hook, type Test } from './jest-state.ts';
 
 /** The timeouts of the tests limit the wait. */
 const UNLIMITED_MS = 2 ** 31 - 1;

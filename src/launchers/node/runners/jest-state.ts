@@ -1,7 +1,7 @@
 /** Jest tells a hook nothing about its test, so the launcher uses the state of its runner, jest-circus. */
-import { invalid } from '../../../base/errors/errors.js';
-import { HOOK_TIMEOUT_MS } from '../fixture.js';
-import { installedVersionOf, OTHER_RUNNER_ADVICE, RunnerCheck, type Shape } from './runner-check.js';
+import { invalid } from '../../../base/errors/errors.ts';
+import { HOOK_TIMEOUT_MS } from '../fixture.ts';
+import { installedVersionOf, OTHER_RUNNER_ADVICE, RunnerCheck, type Shape } from './runner-check.ts';
 
 export type Work = () => Promise<void>;
 

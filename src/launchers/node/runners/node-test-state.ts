@@ -1,6 +1,6 @@
 /** Node's runner tells a hook nothing about other suites, so the launcher uses the runner's own objects. */
 import { executionAsyncResource } from 'node:async_hooks';
-import { RunnerCheck, type Shape } from './runner-check.js';
+import { RunnerCheck, type Shape } from './runner-check.ts';
 
 type Kind = 'before' | 'beforeEach' | 'afterEach' | 'after';
 

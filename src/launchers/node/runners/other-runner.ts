@@ -1,7 +1,7 @@
 /** Warns if `conclave/node-test` is used in another runner. Its cluster starts there, but its hooks see no test. */
 import { describe } from 'node:test';
-import type { Group } from './node-test-state.js';
-import { OTHER_RUNNER_ADVICE } from './runner-check.js';
+import type { Group } from './node-test-state.ts';
+import { OTHER_RUNNER_ADVICE } from './runner-check.ts';
 
 const WARNING =
   'Conclave cannot isolate these tests: conclave/node-test empties the cluster only between tests of node:test. ' +

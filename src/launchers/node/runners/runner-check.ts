@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
-import { invalid } from '../../../base/errors/errors.js';
+import { invalid } from '../../../base/errors/errors.ts';
 
 /** The expected `typeof` of each field. `array` is stricter than `object`, which includes null. */
 export type Shape = Readonly<Record<string, 'array' | 'boolean' | 'function' | 'number' | 'object' | 'string' | 'any'>>;

@@ -3,8 +3,8 @@
  * throws, or if its formatter throws on a test's error. No public hook sees these errors, so this wraps the functions
  * in the suite's private state.
  */
-import { installedVersionOf, RunnerCheck } from './runner-check.js';
-import { describe, printableError } from './uvu-errors.js';
+import { installedVersionOf, RunnerCheck } from './runner-check.ts';
+import { describe, printableError } from './uvu-errors.ts';
 
 type Handler = (context: unknown) => unknown;
 

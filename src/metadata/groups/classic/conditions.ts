@@ -1,5 +1,5 @@
 /** The invariants of a classic group. */
-import type { Condition, Group } from '../group-record.js';
+import type { Condition, Group } from '../group-record.ts';
 
 export const CLASSIC_CONDITIONS: readonly Condition[] = [
   [

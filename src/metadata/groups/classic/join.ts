@@ -2,19 +2,19 @@
  * `join_group`, by the rules of Kafka's JoinGroup. The result contains only the member's id. `await_join` returns the
  * rest once the generation is complete.
  */
-import { has } from '../../../base/versions/rules.js';
-import type { OperationResult } from '../../operation-result.js';
-import { malformed, rejected } from '../../operation-result.js';
-import type { Refusal } from '../../partitions/assignment.js';
-import type { ImageDraft } from '../../image.js';
-import type { InputReader } from '../../input-reader.js';
-import { MAX_GROUP_MEMBERS, MAX_REBALANCE_TIMEOUT_MS } from '../../limits.js';
-import type { OperationContext } from '../../operation-handler.js';
-import { maxSessionMs, mayMigrate } from '../../settings/cluster-settings.js';
-import { readClaims, refuseInstance } from '../claims.js';
-import { supportsClassicProtocols, withClassicMember, type Joining } from '../consumer/classic-members.js';
-import { withoutConsumers } from '../consumer/transitions.js';
-import { findGroup, putGroup, putMembers } from '../group-image.js';
+import { has } from '../../../base/versions/rules.ts';
+import type { OperationResult } from '../../operation-result.ts';
+import { malformed, rejected } from '../../operation-result.ts';
+import type { Refusal } from '../../partitions/assignment.ts';
+import type { ImageDraft } from '../../image.ts';
+import type { InputReader } from '../../input-reader.ts';
+import { MAX_GROUP_MEMBERS, MAX_REBALANCE_TIMEOUT_MS } from '../../limits.ts';
+import type { OperationContext } from '../../operation-handler.ts';
+import { maxSessionMs, mayMigrate } from '../../settings/cluster-settings.ts';
+import { readClaims, refuseInstance } from '../claims.ts';
+import { supportsClassicProtocols, withClassicMember, type Joining } from '../consumer/classic-members.ts';
+import { withoutConsumers } from '../consumer/transitions.ts';
+import { findGroup, putGroup, putMembers } from '../group-image.ts';
 import {
   limitOf,
   readClient,
@@ -25,14 +25,14 @@ import {
   readSessionTimeout,
   refuseFull,
   unknownMember,
-} from '../group-input.js';
-import { usesClassicProtocol, type GroupMember, type GroupProtocol } from '../group-member.js';
-import type { Group } from '../group-record.js';
-import { isReserved } from '../group-record.js';
-import { emptyGroup, withoutReserved } from '../group-changes.js';
-import { joinMember, replaceMember, sameProtocols, supportsProtocols } from './rebalance.js';
-import { refuseType } from '../group-types.js';
-import { update } from '../../update.js';
+} from '../group-input.ts';
+import { usesClassicProtocol, type GroupMember, type GroupProtocol } from '../group-member.ts';
+import type { Group } from '../group-record.ts';
+import { isReserved } from '../group-record.ts';
+import { emptyGroup, withoutReserved } from '../group-changes.ts';
+import { joinMember, replaceMember, sameProtocols, supportsProtocols } from './rebalance.ts';
+import { refuseType } from '../group-types.ts';
+import { update } from '../../update.ts';
 
 interface JoinRequest extends Omit<GroupMember, 'assignment' | 'ready'> {
   readonly groupId: string;

@@ -3,12 +3,12 @@
  * generation begins, and the leader's assignment settles it. Steps that need not wait happen at once. There is no
  * `group.initial.rebalance.delay.ms` here: brokers hold the first joins.
  */
-import { MAX_GENERATION } from '../../limits.js';
-import type { GroupMember, GroupProtocol } from '../group-member.js';
-import type { Group } from '../group-record.js';
-import { setState } from '../group-changes.js';
-import { withReady, type MemberList } from '../member-list.js';
-import { update, type Draft } from '../../update.js';
+import { MAX_GENERATION } from '../../limits.ts';
+import type { GroupMember, GroupProtocol } from '../group-member.ts';
+import type { Group } from '../group-record.ts';
+import { setState } from '../group-changes.ts';
+import { withReady, type MemberList } from '../member-list.ts';
+import { update, type Draft } from '../../update.ts';
 
 /** A member joins, or joins again with other protocols or time limits. */
 export function joinMember(group: Draft<Group>, joined: Omit<GroupMember, 'ready'>, timestamp: number): void {

@@ -4,14 +4,14 @@
  * Each member then receives `{"partitions":{"orders":[0,1]}}`. Clients may use other metadata, but must then assign
  * partitions themselves.
  */
-import { canonicalJson } from '../../../consensus/state-machine/canonical-json.js';
-import { has } from '../../../base/versions/rules.js';
-import { rejected, type OperationResult } from '../../operation-result.js';
-import { MAX_ASSIGNED_PARTITIONS } from '../../limits.js';
-import { assignRange, assignUniform, type PartitionCount, type Subscriber } from '../assignors.js';
-import { partitionsInJson, topicsInBytes, topicsInJson } from '../consumer-data.js';
-import { metadataOf } from '../group-member.js';
-import { hasEpochs, type Group } from '../group-record.js';
+import { canonicalJson } from '../../../consensus/state-machine/canonical-json.ts';
+import { has } from '../../../base/versions/rules.ts';
+import { rejected, type OperationResult } from '../../operation-result.ts';
+import { MAX_ASSIGNED_PARTITIONS } from '../../limits.ts';
+import { assignRange, assignUniform, type PartitionCount, type Subscriber } from '../assignors.ts';
+import { partitionsInJson, topicsInBytes, topicsInJson } from '../consumer-data.ts';
+import { metadataOf } from '../group-member.ts';
+import { hasEpochs, type Group } from '../group-record.ts';
 
 const ASSIGNORS = new Map([
   ['range', assignRange],

@@ -2,19 +2,19 @@
  * `sync_group`, by the rules of Kafka's SyncGroup. The leader's assignments complete the generation, and calls of other
  * members confirm that they take part. `await_sync` returns a member's assignment once there is one.
  */
-import type { OperationResult } from '../../operation-result.js';
-import type { Refusal } from '../../partitions/assignment.js';
-import { malformed } from '../../operation-result.js';
-import type { ImageDraft, ReadableImage } from '../../image.js';
-import type { InputReader } from '../../input-reader.js';
-import { MAX_GROUP_MEMBERS } from '../../limits.js';
-import type { OperationContext } from '../../operation-handler.js';
-import { readClaims, refuseInstance, refuseProtocol } from '../claims.js';
-import type { Claims } from '../operations.js';
-import { refuseClassicMember } from '../consumer/classic-members.js';
-import { isConsumer } from '../consumer/consumer-groups.js';
-import { findGroup, putGroup } from '../group-image.js';
-import type { Group } from '../group-record.js';
+import type { OperationResult } from '../../operation-result.ts';
+import type { Refusal } from '../../partitions/assignment.ts';
+import { malformed } from '../../operation-result.ts';
+import type { ImageDraft, ReadableImage } from '../../image.ts';
+import type { InputReader } from '../../input-reader.ts';
+import { MAX_GROUP_MEMBERS } from '../../limits.ts';
+import type { OperationContext } from '../../operation-handler.ts';
+import { readClaims, refuseInstance, refuseProtocol } from '../claims.ts';
+import type { Claims } from '../operations.ts';
+import { refuseClassicMember } from '../consumer/classic-members.ts';
+import { isConsumer } from '../consumer/consumer-groups.ts';
+import { findGroup, putGroup } from '../group-image.ts';
+import type { Group } from '../group-record.ts';
 import {
   illegalGeneration,
   memberOf,
@@ -23,11 +23,11 @@ import {
   readMemberId,
   rebalanceInProgress,
   unknownMember,
-} from '../group-input.js';
-import type { GroupMember } from '../group-member.js';
-import { withAssigned, withSynced } from './rebalance.js';
-import { assignByServer } from './server-assignment.js';
-import { findReadTopic } from '../../offsets-topic/state.js';
+} from '../group-input.ts';
+import type { GroupMember } from '../group-member.ts';
+import { withAssigned, withSynced } from './rebalance.ts';
+import { assignByServer } from './server-assignment.ts';
+import { findReadTopic } from '../../offsets-topic/state.ts';
 
 export function syncGroup(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationResult {
   const groupId = readGroupId(input);

@@ -3,26 +3,26 @@
  * no leader and no response waits for other members: the server assigns, and each member rejoins for every
  * reconciliation step.
  */
-import { has } from '../../../base/versions/rules.js';
-import type { OperationResult } from '../../operation-result.js';
-import { rejected } from '../../operation-result.js';
-import type { Refusal } from '../../partitions/assignment.js';
-import type { ReadableImage } from '../../image.js';
-import { topicIdOf } from '../../topic-id.js';
-import { isConsumer, NEW_CONSUMER, type Consumer } from './consumer-groups.js';
-import { withReconciled, withSubscription } from './transitions.js';
-import type { Subscription } from '../consumer-data.js';
-import { illegalGeneration, rebalanceInProgress } from '../group-input.js';
-import { usesClassicProtocol, type ConsumerMember, type GroupMember, type GroupProtocol } from '../group-member.js';
-import type { Group } from '../group-record.js';
-import { assignmentFor, CONSUMER_TYPE, consumerOf, subscriptionOf, withIds } from '../migration.js';
-import { toClassicGroup } from '../convert-group.js';
-import { isEmptySet, lookUpIn, selectFrom } from '../partition-sets.js';
-import type { JoinedGroup } from '../queries.js';
-import { sameProtocols, withoutMembers } from '../classic/rebalance.js';
-import { freeFor, hasReachedTarget } from './reconciliation.js';
-import { findReadTopic } from '../../offsets-topic/state.js';
-import { mayMigrate } from '../../settings/cluster-settings.js';
+import { has } from '../../../base/versions/rules.ts';
+import type { OperationResult } from '../../operation-result.ts';
+import { rejected } from '../../operation-result.ts';
+import type { Refusal } from '../../partitions/assignment.ts';
+import type { ReadableImage } from '../../image.ts';
+import { topicIdOf } from '../../topic-id.ts';
+import { isConsumer, NEW_CONSUMER, type Consumer } from './consumer-groups.ts';
+import { withReconciled, withSubscription } from './transitions.ts';
+import type { Subscription } from '../consumer-data.ts';
+import { illegalGeneration, rebalanceInProgress } from '../group-input.ts';
+import { usesClassicProtocol, type ConsumerMember, type GroupMember, type GroupProtocol } from '../group-member.ts';
+import type { Group } from '../group-record.ts';
+import { assignmentFor, CONSUMER_TYPE, consumerOf, subscriptionOf, withIds } from '../migration.ts';
+import { toClassicGroup } from '../convert-group.ts';
+import { isEmptySet, lookUpIn, selectFrom } from '../partition-sets.ts';
+import type { JoinedGroup } from '../queries.ts';
+import { sameProtocols, withoutMembers } from '../classic/rebalance.ts';
+import { freeFor, hasReachedTarget } from './reconciliation.ts';
+import { findReadTopic } from '../../offsets-topic/state.ts';
+import { mayMigrate } from '../../settings/cluster-settings.ts';
 
 export interface Joining {
   /** The member as it was, or the one that it replaces. */

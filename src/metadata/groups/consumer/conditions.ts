@@ -1,9 +1,9 @@
 /** The invariants of a consumer protocol group. */
-import { MAX_GENERATION } from '../../limits.js';
-import { partitionId } from '../../model.js';
-import type { GroupMember } from '../group-member.js';
-import type { Condition } from '../group-record.js';
-import { hasReachedTarget } from './reconciliation.js';
+import { MAX_GENERATION } from '../../limits.ts';
+import { partitionId } from '../../model.ts';
+import type { GroupMember } from '../group-member.ts';
+import type { Condition } from '../group-record.ts';
+import { hasReachedTarget } from './reconciliation.ts';
 
 /** Epochs wrap around, so a member that seems ahead by more than half of their range is behind. */
 export const NO_MEMBER_AHEAD: Condition = [

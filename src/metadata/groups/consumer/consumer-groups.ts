@@ -1,6 +1,6 @@
 /** The members of groups with epochs. `transitions.ts` changes such groups. */
-import type { ConsumerMember, GroupMember } from '../group-member.js';
-import { NO_PARTITIONS } from '../partition-sets.js';
+import type { ConsumerMember, GroupMember } from '../group-member.ts';
+import { NO_PARTITIONS } from '../partition-sets.ts';
 
 /** A member of this protocol. */
 export type Consumer = GroupMember & { readonly consumer: ConsumerMember };

@@ -1,24 +1,24 @@
 /** A heartbeat of a member of the consumer protocol, by the rules of Kafka's ConsumerGroupHeartbeat (KIP-848). */
-import { has } from '../../../base/versions/rules.js';
-import type { OperationResult } from '../../operation-result.js';
-import { malformed, rejected } from '../../operation-result.js';
-import type { Refusal } from '../../partitions/assignment.js';
-import type { ReadableImage } from '../../image.js';
-import { MAX_REBALANCE_TIMEOUT_MS } from '../../limits.js';
-import { refuseSecond, refuseUpgrade } from '../claims.js';
-import { isConsumer, NEW_CONSUMER, type Consumer } from './consumer-groups.js';
-import { emptyConsumerGroup, withConsumer, withoutConsumers, withReconciled, withSubscription } from './transitions.js';
-import { LEAVES, LEAVES_TEMPORARILY, type ParsedHeartbeat } from './consumer-input.js';
-import { groupNotFound, refuseFull, staleMemberEpoch, unknownMember } from '../group-input.js';
-import { usesClassicProtocol } from '../group-member.js';
-import type { Group } from '../group-record.js';
-import { toConsumerGroup, whyNotMovable } from '../convert-group.js';
-import type { ConsumerHeartbeatAnswer } from '../operations.js';
-import { areSameSets, isSubset, listByTopicId, NO_PARTITIONS } from '../partition-sets.js';
-import { areSameNames } from './subscriptions.js';
-import { mayMigrate } from '../../settings/cluster-settings.js';
-import { refuseType } from '../group-types.js';
-import { update } from '../../update.js';
+import { has } from '../../../base/versions/rules.ts';
+import type { OperationResult } from '../../operation-result.ts';
+import { malformed, rejected } from '../../operation-result.ts';
+import type { Refusal } from '../../partitions/assignment.ts';
+import type { ReadableImage } from '../../image.ts';
+import { MAX_REBALANCE_TIMEOUT_MS } from '../../limits.ts';
+import { refuseSecond, refuseUpgrade } from '../claims.ts';
+import { isConsumer, NEW_CONSUMER, type Consumer } from './consumer-groups.ts';
+import { emptyConsumerGroup, withConsumer, withoutConsumers, withReconciled, withSubscription } from './transitions.ts';
+import { LEAVES, LEAVES_TEMPORARILY, type ParsedHeartbeat } from './consumer-input.ts';
+import { groupNotFound, refuseFull, staleMemberEpoch, unknownMember } from '../group-input.ts';
+import { usesClassicProtocol } from '../group-member.ts';
+import type { Group } from '../group-record.ts';
+import { toConsumerGroup, whyNotMovable } from '../convert-group.ts';
+import type { ConsumerHeartbeatAnswer } from '../operations.ts';
+import { areSameSets, isSubset, listByTopicId, NO_PARTITIONS } from '../partition-sets.ts';
+import { areSameNames } from './subscriptions.ts';
+import { mayMigrate } from '../../settings/cluster-settings.ts';
+import { refuseType } from '../group-types.ts';
+import { update } from '../../update.ts';
 
 /** Kafka's group.consumer.session.timeout.ms. */
 const DEFAULT_SESSION_TIMEOUT_MS = 45_000;

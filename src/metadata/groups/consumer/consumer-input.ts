@@ -1,21 +1,21 @@
 /** Reads heartbeats of the consumer protocol. */
-import { has } from '../../../base/versions/rules.js';
-import type { InputReader } from '../../input-reader.js';
+import { has } from '../../../base/versions/rules.ts';
+import type { InputReader } from '../../input-reader.ts';
 import {
   LONGEST_SESSION_MS,
   MAX_GENERATION,
   MAX_PARTITIONS_PER_TOPIC,
   MAX_PATTERN_LENGTH,
   MAX_REBALANCE_TIMEOUT_MS,
-} from '../../limits.js';
-import { isTopicId } from '../../topic-id.js';
-import type { Assignment } from '../assignors.js';
-import { readClaims } from '../claims.js';
-import type { Claims } from '../operations.js';
-import { ASSIGNOR_NAMES } from '../assignors.js';
-import { limitOf, readClient, readGroupId, readInstanceId, readName, readSessionTimeout } from '../group-input.js';
-import type { ConsumerMember, GroupMember } from '../group-member.js';
-import { isTopicPattern } from './topic-pattern.js';
+} from '../../limits.ts';
+import { isTopicId } from '../../topic-id.ts';
+import type { Assignment } from '../assignors.ts';
+import { readClaims } from '../claims.ts';
+import type { Claims } from '../operations.ts';
+import { ASSIGNOR_NAMES } from '../assignors.ts';
+import { limitOf, readClient, readGroupId, readInstanceId, readName, readSessionTimeout } from '../group-input.ts';
+import type { ConsumerMember, GroupMember } from '../group-member.ts';
+import { isTopicPattern } from './topic-pattern.ts';
 
 /** The member epoch with which a member leaves the group. */
 export const LEAVES = -1;

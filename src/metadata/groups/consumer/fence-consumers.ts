@@ -2,16 +2,16 @@
  * `fence_consumers`: removes timed-out members from a group with member epochs. A member whose epoch has changed since
  * the controller's check stays.
  */
-import type { OperationResult } from '../../operation-result.js';
-import { malformed } from '../../operation-result.js';
-import type { ImageDraft } from '../../image.js';
-import type { InputReader } from '../../input-reader.js';
-import { MAX_GENERATION, MAX_GROUP_MEMBERS } from '../../limits.js';
-import type { OperationContext } from '../../operation-handler.js';
-import { LEAVES_TEMPORARILY } from './consumer-input.js';
-import { findGroup, putGroup } from '../group-image.js';
-import { groupNotFound, readGroupId, readMemberId } from '../group-input.js';
-import { withoutLeavers } from '../group-types.js';
+import type { OperationResult } from '../../operation-result.ts';
+import { malformed } from '../../operation-result.ts';
+import type { ImageDraft } from '../../image.ts';
+import type { InputReader } from '../../input-reader.ts';
+import { MAX_GENERATION, MAX_GROUP_MEMBERS } from '../../limits.ts';
+import type { OperationContext } from '../../operation-handler.ts';
+import { LEAVES_TEMPORARILY } from './consumer-input.ts';
+import { findGroup, putGroup } from '../group-image.ts';
+import { groupNotFound, readGroupId, readMemberId } from '../group-input.ts';
+import { withoutLeavers } from '../group-types.ts';
 
 export function fenceConsumers(
   draft: ImageDraft,

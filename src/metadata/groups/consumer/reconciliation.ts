@@ -2,10 +2,10 @@
  * Reconciles a consumer protocol member with its target assignment, in the steps of KIP-848: first it revokes
  * partitions, then it receives those that no other member owns.
  */
-import { has } from '../../../base/versions/rules.js';
-import type { Assignment } from '../assignors.js';
-import type { ConsumerMember, GroupMember } from '../group-member.js';
-import type { MemberList } from '../member-list.js';
+import { has } from '../../../base/versions/rules.ts';
+import type { Assignment } from '../assignors.ts';
+import type { ConsumerMember, GroupMember } from '../group-member.ts';
+import type { MemberList } from '../member-list.ts';
 import {
   areSameSets,
   haveCommon,
@@ -15,8 +15,8 @@ import {
   selectFrom,
   unionOf,
   type Holds,
-} from '../partition-sets.js';
-import { update } from '../../update.js';
+} from '../partition-sets.ts';
+import { update } from '../../update.ts';
 
 export interface ReconcileContext {
   /** The current generation of the group, to which the member's target belongs. */

@@ -1,14 +1,14 @@
 /** The topics that members of the consumer protocol subscribe to, by name or by a regular expression. */
-import { compareCodeUnits } from '../../code-units.js';
-import type { Image, ReadableImage } from '../../image.js';
-import { eachTopicRecord, isDraft } from '../../image.js';
-import type { TopicInfo } from '../../model.js';
-import { topicIdOf } from '../../topic-id.js';
-import type { ConsumerMember } from '../group-member.js';
-import type { SubscribedTopic } from '../group-record.js';
-import type { MemberList } from '../member-list.js';
-import { topicPattern, type TopicPattern } from './topic-pattern.js';
-import { findReadTopic } from '../../offsets-topic/state.js';
+import { compareCodeUnits } from '../../code-units.ts';
+import type { Image, ReadableImage } from '../../image.ts';
+import { eachTopicRecord, isDraft } from '../../image.ts';
+import type { TopicInfo } from '../../model.ts';
+import { topicIdOf } from '../../topic-id.ts';
+import type { ConsumerMember } from '../group-member.ts';
+import type { SubscribedTopic } from '../group-record.ts';
+import type { MemberList } from '../member-list.ts';
+import { topicPattern, type TopicPattern } from './topic-pattern.ts';
+import { findReadTopic } from '../../offsets-topic/state.ts';
 
 interface Wanted {
   readonly names: ReadonlySet<string>;

@@ -1,5 +1,5 @@
 /** Reads the regular expressions of `topic-pattern.ts`: those of RE2, as far as they make sense for names of topics. */
-import { must } from '../../../base/errors/assert.js';
+import { must } from '../../../base/errors/assert.ts';
 
 export type Assertion = 'begin' | 'end' | 'boundary' | 'noBoundary';
 

@@ -3,9 +3,9 @@
  * topics, and a subscription must not stop a node. So these expressions do not depend on the version of Node.js, and
  * the time for a name grows only with its length: expressions become automata, as in RE2.
  */
-import { must } from '../../../base/errors/assert.js';
-import { has, NEWEST_RULES } from '../../../base/versions/rules.js';
-import { parsePattern, type Assertion, type Expression } from './topic-pattern-syntax.js';
+import { must } from '../../../base/errors/assert.ts';
+import { has, NEWEST_RULES } from '../../../base/versions/rules.ts';
+import { parsePattern, type Assertion, type Expression } from './topic-pattern-syntax.ts';
 
 export interface TopicPattern {
   /** The pattern parses only under the syntax from before rules version 11, and Kafka refuses it. */

@@ -3,23 +3,23 @@
  * their topics begins a generation, Kafka's group epoch, with a new target for each member. `reconciliation.ts` then
  * leads each member to its target.
  */
-import { has } from '../../../base/versions/rules.js';
-import type { ReadableImage } from '../../image.js';
-import { MAX_GENERATION } from '../../limits.js';
-import { ASSIGNOR_NAMES, ASSIGNORS, type Assignment, type AssignorName } from '../assignors.js';
-import { usesClassicProtocol, type GroupMember } from '../group-member.js';
-import type { Group } from '../group-record.js';
-import type { SubscribedTopic } from '../group-record.js';
-import { emptyGroup, setState } from '../group-changes.js';
-import { withReady, type MemberList } from '../member-list.js';
-import { toClassicGroup } from '../convert-group.js';
-import { NO_PARTITIONS } from '../partition-sets.js';
-import { withoutMembers } from '../classic/rebalance.js';
-import { freeFor, hasReachedTarget, reconciled } from './reconciliation.js';
-import { areSameTopics, hasSameSubscription, subscribedTopicsOf, topicIdsFor } from './subscriptions.js';
-import { mayMigrate } from '../../settings/cluster-settings.js';
-import { update, type Draft } from '../../update.js';
-import { type Consumer, NEW_CONSUMER, isConsumer } from './consumer-groups.js';
+import { has } from '../../../base/versions/rules.ts';
+import type { ReadableImage } from '../../image.ts';
+import { MAX_GENERATION } from '../../limits.ts';
+import { ASSIGNOR_NAMES, ASSIGNORS, type Assignment, type AssignorName } from '../assignors.ts';
+import { usesClassicProtocol, type GroupMember } from '../group-member.ts';
+import type { Group } from '../group-record.ts';
+import type { SubscribedTopic } from '../group-record.ts';
+import { emptyGroup, setState } from '../group-changes.ts';
+import { withReady, type MemberList } from '../member-list.ts';
+import { toClassicGroup } from '../convert-group.ts';
+import { NO_PARTITIONS } from '../partition-sets.ts';
+import { withoutMembers } from '../classic/rebalance.ts';
+import { freeFor, hasReachedTarget, reconciled } from './reconciliation.ts';
+import { areSameTopics, hasSameSubscription, subscribedTopicsOf, topicIdsFor } from './subscriptions.ts';
+import { mayMigrate } from '../../settings/cluster-settings.ts';
+import { update, type Draft } from '../../update.ts';
+import { type Consumer, NEW_CONSUMER, isConsumer } from './consumer-groups.ts';
 
 /** As in Kafka 4.4, the first member is at epoch 2. */
 export function emptyConsumerGroup(groupId: string, timestamp: number): Group {

@@ -3,18 +3,18 @@
  * new target for each member. But no partition is exclusive, so a member gets its target at its next heartbeat, and the
  * group is Stable whenever it has members.
  */
-import type { ReadableImage } from '../../image.js';
-import { findReadTopic } from '../../offsets-topic/state.js';
-import { topicIdOf } from '../../topic-id.js';
-import { NO_MEMBER_AHEAD } from '../consumer/conditions.js';
-import { isConsumer, type Consumer } from '../consumer/consumer-groups.js';
-import { beginEpochWithoutTargets, nextEpoch, type ChangedConsumer } from '../consumer/transitions.js';
-import { areSameTopics, hasSameSubscription, subscribedTopicsOf, topicIdsFor } from '../consumer/subscriptions.js';
-import type { Condition, Group, SubscribedTopic } from '../group-record.js';
-import { emptyGroup, setState } from '../group-changes.js';
-import { NO_PARTITIONS } from '../partition-sets.js';
-import { assignShares } from './simple-assignor.js';
-import { update, type Draft } from '../../update.js';
+import type { ReadableImage } from '../../image.ts';
+import { findReadTopic } from '../../offsets-topic/state.ts';
+import { topicIdOf } from '../../topic-id.ts';
+import { NO_MEMBER_AHEAD } from '../consumer/conditions.ts';
+import { isConsumer, type Consumer } from '../consumer/consumer-groups.ts';
+import { beginEpochWithoutTargets, nextEpoch, type ChangedConsumer } from '../consumer/transitions.ts';
+import { areSameTopics, hasSameSubscription, subscribedTopicsOf, topicIdsFor } from '../consumer/subscriptions.ts';
+import type { Condition, Group, SubscribedTopic } from '../group-record.ts';
+import { emptyGroup, setState } from '../group-changes.ts';
+import { NO_PARTITIONS } from '../partition-sets.ts';
+import { assignShares } from './simple-assignor.ts';
+import { update, type Draft } from '../../update.ts';
 
 const SHARE_ASSIGNOR = 'simple';
 

@@ -1,16 +1,16 @@
 /** A heartbeat of a member of a share group, by the rules of Kafka's ShareGroupHeartbeat. */
-import { has } from '../../../base/versions/rules.js';
-import { rejected, type OperationResult } from '../../operation-result.js';
-import type { ReadableImage } from '../../image.js';
-import type { Refusal } from '../../partitions/assignment.js';
-import type { Consumer } from '../consumer/consumer-groups.js';
-import { changed, type HeartbeatResult } from '../consumer/consumer-heartbeat.js';
-import { LEAVES, type ParsedHeartbeat } from '../consumer/consumer-input.js';
-import { groupNotFound, refuseFull, staleMemberEpoch, unknownMember } from '../group-input.js';
-import type { Group } from '../group-record.js';
-import { refuseType } from '../group-types.js';
-import { areSameSets, listByTopicId, NO_PARTITIONS } from '../partition-sets.js';
-import { emptyShareGroup, withoutShareMembers, withShareMember } from './share-groups.js';
+import { has } from '../../../base/versions/rules.ts';
+import { rejected, type OperationResult } from '../../operation-result.ts';
+import type { ReadableImage } from '../../image.ts';
+import type { Refusal } from '../../partitions/assignment.ts';
+import type { Consumer } from '../consumer/consumer-groups.ts';
+import { changed, type HeartbeatResult } from '../consumer/consumer-heartbeat.ts';
+import { LEAVES, type ParsedHeartbeat } from '../consumer/consumer-input.ts';
+import { groupNotFound, refuseFull, staleMemberEpoch, unknownMember } from '../group-input.ts';
+import type { Group } from '../group-record.ts';
+import { refuseType } from '../group-types.ts';
+import { areSameSets, listByTopicId, NO_PARTITIONS } from '../partition-sets.ts';
+import { emptyShareGroup, withoutShareMembers, withShareMember } from './share-groups.ts';
 
 export function applyShareHeartbeat(
   image: ReadableImage,

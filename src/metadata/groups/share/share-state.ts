@@ -2,22 +2,22 @@
  * Stores the state of share partitions. An offset names the leader epoch that has claimed it, and only that leader can
  * replace it. So neither a former leader nor one that has missed an administrator's change overwrites newer state.
  */
-import { malformed, rejected, type OperationResult } from '../../operation-result.js';
-import { counted } from '../../../base/text/words.js';
-import { findPartition, findTopic, type ImageDraft } from '../../image.js';
-import type { InputReader } from '../../input-reader.js';
-import { LONGEST_OFFSET_METADATA, MAX_LEADER_EPOCH, MAX_OFFSETS_PER_COMMIT } from '../../limits.js';
-import type { OperationContext } from '../../operation-handler.js';
-import { readTopicPartition } from '../../partitions/partition-operations.js';
-import { topicIdOf } from '../../topic-id.js';
-import { findGroup, putGroup, putOffsets } from '../group-image.js';
-import { readGroupId } from '../group-input.js';
-import type { GroupRecord } from '../group-record.js';
-import { refuseType } from '../group-types.js';
-import { findOffset, offsetsOfTopic } from '../offsets.js';
-import { emptyShareGroup } from './share-groups.js';
-import type { ShareWrite, ShareWritten } from './state-operations.js';
-import { decodeDeliveries, encodeDeliveries, STORED_RUNS, type StoredDeliveries } from './stored-deliveries.js';
+import { malformed, rejected, type OperationResult } from '../../operation-result.ts';
+import { counted } from '../../../base/text/words.ts';
+import { findPartition, findTopic, type ImageDraft } from '../../image.ts';
+import type { InputReader } from '../../input-reader.ts';
+import { LONGEST_OFFSET_METADATA, MAX_LEADER_EPOCH, MAX_OFFSETS_PER_COMMIT } from '../../limits.ts';
+import type { OperationContext } from '../../operation-handler.ts';
+import { readTopicPartition } from '../../partitions/partition-operations.ts';
+import { topicIdOf } from '../../topic-id.ts';
+import { findGroup, putGroup, putOffsets } from '../group-image.ts';
+import { readGroupId } from '../group-input.ts';
+import type { GroupRecord } from '../group-record.ts';
+import { refuseType } from '../group-types.ts';
+import { findOffset, offsetsOfTopic } from '../offsets.ts';
+import { emptyShareGroup } from './share-groups.ts';
+import type { ShareWrite, ShareWritten } from './state-operations.ts';
+import { decodeDeliveries, encodeDeliveries, STORED_RUNS, type StoredDeliveries } from './stored-deliveries.ts';
 
 /** Leaves room for the two sequence numbers that precede the runs. */
 const LONGEST_RUNS = LONGEST_OFFSET_METADATA - 40;

@@ -2,8 +2,8 @@
  * Distributes partitions as Kafka's simple assignor does: every partition has as many readers as it takes for every
  * member to get one, and members keep what they have as far as the balance allows.
  */
-import type { Assignment } from '../assignors.js';
-import { lookUpIn } from '../partition-sets.js';
+import type { Assignment } from '../assignors.ts';
+import { lookUpIn } from '../partition-sets.ts';
 
 export interface ShareMember {
   readonly memberId: string;

@@ -1,12 +1,12 @@
 /** What members and observers learn about a streams group. */
-import type { Assignment } from '../assignors.js';
-import type { GroupMember } from '../group-member.js';
-import type { GroupMemberDescription } from '../queries.js';
-import { inputsOf, Status, type HostPartitions, type StreamsStatus } from './model.js';
-import type { StreamsGroup } from './streams-groups.js';
-import { NEW_STREAMS_MEMBER } from './streams-input.js';
-import { ACTIVE, partitionsOf, STANDBY, tasksOf } from './tasks.js';
-import type { TopicPlan } from './topic-plan.js';
+import type { Assignment } from '../assignors.ts';
+import type { GroupMember } from '../group-member.ts';
+import type { GroupMemberDescription } from '../queries.ts';
+import { inputsOf, Status, type HostPartitions, type StreamsStatus } from './model.ts';
+import type { StreamsGroup } from './streams-groups.ts';
+import { NEW_STREAMS_MEMBER } from './streams-input.ts';
+import { ACTIVE, partitionsOf, STANDBY, tasksOf } from './tasks.ts';
+import type { TopicPlan } from './topic-plan.ts';
 
 /** To readers that know nothing of tasks, the member is a consumer of the partitions of its active tasks. */
 export function describeStreamsMember(

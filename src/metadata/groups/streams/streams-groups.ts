@@ -3,19 +3,19 @@
  * target for each member. The targets may follow later: after the first delay, or at the next heartbeat after a member
  * has left.
  */
-import type { ReadableImage } from '../../image.js';
-import { compareCodeUnits } from '../../code-units.js';
-import { findReadTopic } from '../../offsets-topic/state.js';
-import { topicIdOf } from '../../topic-id.js';
-import { NO_MEMBER_AHEAD, sharePartitions } from '../consumer/conditions.js';
-import { beginEpochWithoutTargets, setTargets } from '../consumer/transitions.js';
-import type { Condition, Group, GroupState, SubscribedTopic } from '../group-record.js';
-import { emptyGroup, setState } from '../group-changes.js';
-import { NO_PARTITIONS } from '../partition-sets.js';
-import { inputsOf, type Topology } from './model.js';
-import { assignTasks } from './task-assignor.js';
-import { isActiveKey } from './tasks.js';
-import { update, type Draft } from '../../update.js';
+import type { ReadableImage } from '../../image.ts';
+import { compareCodeUnits } from '../../code-units.ts';
+import { findReadTopic } from '../../offsets-topic/state.ts';
+import { topicIdOf } from '../../topic-id.ts';
+import { NO_MEMBER_AHEAD, sharePartitions } from '../consumer/conditions.ts';
+import { beginEpochWithoutTargets, setTargets } from '../consumer/transitions.ts';
+import type { Condition, Group, GroupState, SubscribedTopic } from '../group-record.ts';
+import { emptyGroup, setState } from '../group-changes.ts';
+import { NO_PARTITIONS } from '../partition-sets.ts';
+import { inputsOf, type Topology } from './model.ts';
+import { assignTasks } from './task-assignor.ts';
+import { isActiveKey } from './tasks.ts';
+import { update, type Draft } from '../../update.ts';
 
 export type StreamsGroup = Group & Required<Pick<Group, 'streams' | 'subscribed'>>;
 

@@ -2,28 +2,28 @@
  * `streams_group_heartbeat`, by the rules of Kafka's StreamsGroupHeartbeat (KIP-1071). Members are found, fenced and
  * replaced as under the consumer protocol.
  */
-import { rejected, type OperationResult } from '../../operation-result.js';
-import type { ReadableImage } from '../../image.js';
-import { MAX_GENERATION } from '../../limits.js';
-import { findReadTopic } from '../../offsets-topic/state.js';
-import type { Refusal } from '../../partitions/assignment.js';
-import type { Consumer } from '../consumer/consumer-groups.js';
-import { beginEpochWithoutTargets, putConsumer } from '../consumer/transitions.js';
-import { changed, findMember, pausedMember, refuseBeat, refuseTakenId } from '../consumer/consumer-heartbeat.js';
-import { LEAVES } from '../consumer/consumer-input.js';
-import { areSameTopics } from '../consumer/subscriptions.js';
-import { groupNotFound, unknownMember } from '../group-input.js';
-import type { Group } from '../group-record.js';
-import { refuseType } from '../group-types.js';
-import { areSameSets, NO_PARTITIONS } from '../partition-sets.js';
-import { hostsOf, statusesOf } from './described.js';
-import type { StreamsHeartbeatAnswer, Topology } from './model.js';
-import { assignTargets, emptyStreamsGroup, inputTopicsOf, isStreamsGroup } from './streams-groups.js';
-import { updateStreamsState, withoutStreamsMembers, type StreamsGroup } from './streams-groups.js';
-import { NEW_STREAMS_MEMBER, type StreamsBeat } from './streams-input.js';
-import { assignmentOf, freeTasksFor, reconciledTasks, tasksOf } from './tasks.js';
-import { planTopics, type TopicPlan } from './topic-plan.js';
-import { update, type Draft } from '../../update.js';
+import { rejected, type OperationResult } from '../../operation-result.ts';
+import type { ReadableImage } from '../../image.ts';
+import { MAX_GENERATION } from '../../limits.ts';
+import { findReadTopic } from '../../offsets-topic/state.ts';
+import type { Refusal } from '../../partitions/assignment.ts';
+import type { Consumer } from '../consumer/consumer-groups.ts';
+import { beginEpochWithoutTargets, putConsumer } from '../consumer/transitions.ts';
+import { changed, findMember, pausedMember, refuseBeat, refuseTakenId } from '../consumer/consumer-heartbeat.ts';
+import { LEAVES } from '../consumer/consumer-input.ts';
+import { areSameTopics } from '../consumer/subscriptions.ts';
+import { groupNotFound, unknownMember } from '../group-input.ts';
+import type { Group } from '../group-record.ts';
+import { refuseType } from '../group-types.ts';
+import { areSameSets, NO_PARTITIONS } from '../partition-sets.ts';
+import { hostsOf, statusesOf } from './described.ts';
+import type { StreamsHeartbeatAnswer, Topology } from './model.ts';
+import { assignTargets, emptyStreamsGroup, inputTopicsOf, isStreamsGroup } from './streams-groups.ts';
+import { updateStreamsState, withoutStreamsMembers, type StreamsGroup } from './streams-groups.ts';
+import { NEW_STREAMS_MEMBER, type StreamsBeat } from './streams-input.ts';
+import { assignmentOf, freeTasksFor, reconciledTasks, tasksOf } from './tasks.ts';
+import { planTopics, type TopicPlan } from './topic-plan.ts';
+import { update, type Draft } from '../../update.ts';
 
 interface Result {
   readonly group: Group;

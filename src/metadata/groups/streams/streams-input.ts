@@ -1,11 +1,11 @@
 /** Reads heartbeats of streams groups, and what snapshots keep of them. */
-import { compareCodeUnits } from '../../code-units.js';
-import type { InputReader } from '../../input-reader.js';
-import { MAX_GENERATION, MAX_SUBTOPOLOGIES } from '../../limits.js';
-import { readConsumerHeartbeat, readWhere, type ParsedHeartbeat } from '../consumer/consumer-input.js';
-import { readMemberId, readName } from '../group-input.js';
-import type { Endpoint, InternalTopic, KeyValue, StreamsMember, StreamsState, Subtopology } from './model.js';
-import type { TaskIds, TaskOffset, Tasks, Topology } from './model.js';
+import { compareCodeUnits } from '../../code-units.ts';
+import type { InputReader } from '../../input-reader.ts';
+import { MAX_GENERATION, MAX_SUBTOPOLOGIES } from '../../limits.ts';
+import { readConsumerHeartbeat, readWhere, type ParsedHeartbeat } from '../consumer/consumer-input.ts';
+import { readMemberId, readName } from '../group-input.ts';
+import type { Endpoint, InternalTopic, KeyValue, StreamsMember, StreamsState, Subtopology } from './model.ts';
+import type { TaskIds, TaskOffset, Tasks, Topology } from './model.ts';
 
 const ANY_LENGTH = Number.MAX_SAFE_INTEGER;
 const INT32 = { from: -(2 ** 31), to: 2 ** 31 - 1 };

@@ -1,6 +1,6 @@
 /** Distributes active and standby tasks. Members get equal shares, and keep as many tasks as that allows. */
-import type { Assignment } from '../assignors.js';
-import { ACTIVE, STANDBY } from './tasks.js';
+import type { Assignment } from '../assignors.ts';
+import { ACTIVE, STANDBY } from './tasks.ts';
 
 export interface Worker {
   readonly memberId: string;

@@ -3,11 +3,11 @@
  * partitions. In the place of a topic stand the task's role and the position of its subtopology: `{ a0: [1], s2: [0] }`
  * is the active task 1 of the first subtopology and the standby task 0 of the third.
  */
-import type { Assignment } from '../assignors.js';
-import { freeFor, reconciled, type ReconcileContext } from '../consumer/reconciliation.js';
-import type { ConsumerMember, GroupMember } from '../group-member.js';
-import type { SubscribedTopic } from '../group-record.js';
-import type { MemberList } from '../member-list.js';
+import type { Assignment } from '../assignors.ts';
+import { freeFor, reconciled, type ReconcileContext } from '../consumer/reconciliation.ts';
+import type { ConsumerMember, GroupMember } from '../group-member.ts';
+import type { SubscribedTopic } from '../group-record.ts';
+import type { MemberList } from '../member-list.ts';
 import {
   areSameSets,
   isEmptySet,
@@ -16,9 +16,9 @@ import {
   selectFrom,
   unionOf,
   type Holds,
-} from '../partition-sets.js';
-import { inputsOf, type TaskIds, type Tasks, type Topology } from './model.js';
-import { update } from '../../update.js';
+} from '../partition-sets.ts';
+import { inputsOf, type TaskIds, type Tasks, type Topology } from './model.ts';
+import { update } from '../../update.ts';
 
 export const ACTIVE = 'a';
 export const STANDBY = 's';

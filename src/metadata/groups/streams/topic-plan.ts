@@ -2,9 +2,9 @@
  * Derives from a topology and the existing topics how many tasks there are, and which internal topics they need. The
  * messages are those of Kafka, since Kafka Streams shows them to its users.
  */
-import { malformed, type OperationResult } from '../../operation-result.js';
-import { compareCodeUnits } from '../../code-units.js';
-import { inputsOf, Status, type InternalTopic, type StreamsStatus, type Subtopology, type Topology } from './model.js';
+import { malformed, type OperationResult } from '../../operation-result.ts';
+import { compareCodeUnits } from '../../code-units.ts';
+import { inputsOf, Status, type InternalTopic, type StreamsStatus, type Subtopology, type Topology } from './model.ts';
 
 export interface TopicPlan {
   /** By subtopology. Empty while there is a problem. */

@@ -1,12 +1,12 @@
 /** Draws a valid value for one argument. Its JSON Schema gives the shape, and its own schema judges the result. */
-import { findProblem, isOptional, keysOf, validateCopy } from '../../../definitions/calls/arguments.js';
-import { lenientJsonSchemaOf } from '../../../definitions/calls/json-schemas.js';
-import type { StandardSchema } from '../../../definitions/definition.js';
-import type { Draw } from '../user-options.js';
-import { Field } from './field.js';
-import type { Schema } from './schema.js';
-import { ValueBuilder } from './value-builder.js';
-import type { ChooseScalar } from './value-pool.js';
+import { findProblem, isOptional, keysOf, validateCopy } from '../../../definitions/calls/arguments.ts';
+import { lenientJsonSchemaOf } from '../../../definitions/calls/json-schemas.ts';
+import type { StandardSchema } from '../../../definitions/definition.ts';
+import type { Draw } from '../user-options.ts';
+import { Field } from './field.ts';
+import type { Schema } from './schema.ts';
+import { ValueBuilder } from './value-builder.ts';
+import type { ChooseScalar } from './value-pool.ts';
 
 const ATTEMPTS = 100;
 /** After these attempts, the values of the run have had their chance. */

@@ -1,11 +1,11 @@
 /** Follows what the generated calls have reached, and words the warnings about what they have left untested. */
 import { isMap, isSet } from 'node:util/types';
-import { isPlainObject } from '../../../base/input/objects.js';
-import { asSentence } from '../../../base/text/words.js';
-import { hasItems, itemsOf } from '../../../definitions/values/items.js';
-import type { CommandCounts } from '../call-outcomes.js';
-import { describeCall, describeState, type CommandCall } from '../user-calls.js';
-import type { ArgumentValues } from './argument-values.js';
+import { isPlainObject } from '../../../base/input/objects.ts';
+import { asSentence } from '../../../base/text/words.ts';
+import { hasItems, itemsOf } from '../../../definitions/values/items.ts';
+import type { CommandCounts } from '../call-outcomes.ts';
+import { describeCall, describeState, type CommandCall } from '../user-calls.ts';
+import type { ArgumentValues } from './argument-values.ts';
 
 export const EXAMPLES_ADVICE =
   'Add examples to the schemas of its arguments, or write the calls yourself in the option operations.';

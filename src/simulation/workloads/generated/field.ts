@@ -1,7 +1,7 @@
 /** A place in an argument, with every pattern that a string there can meet: also those of a union's other branches. */
-import { reachableFrom } from '../../../definitions/calls/json-schemas.js';
-import { backtrackingOf } from './patterns.js';
-import type { ScalarSchema, Schema } from './schema.js';
+import { reachableFrom } from '../../../definitions/calls/json-schemas.ts';
+import { backtrackingOf } from './patterns.ts';
+import type { ScalarSchema, Schema } from './schema.ts';
 
 /** Even an exponential pattern refuses a string of this length at once. */
 export const SHORT_LENGTH = 12;

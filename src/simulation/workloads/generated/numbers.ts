@@ -1,7 +1,7 @@
 /** Draws numbers and bigints for a JSON Schema, and says whether a known one suits it. */
-import type { Draw } from '../user-options.js';
-import type { Scalar } from './field.js';
-import type { ScalarSchema } from './schema.js';
+import type { Draw } from '../user-options.ts';
+import type { Scalar } from './field.ts';
+import type { ScalarSchema } from './schema.ts';
 
 /** Libraries add the limits of 32 and 53 bits by themselves. Sums near them lose precision, and loops never end. */
 const MAX_BOUND = 1e9;

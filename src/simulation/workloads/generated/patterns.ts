@@ -1,6 +1,6 @@
 /** Runs the patterns of a JSON Schema, and says how long they can backtrack. */
 import { RegExpParser, visitRegExpAST, type AST } from '@eslint-community/regexpp';
-import { PositionAutomaton } from './position-automaton.js';
+import { PositionAutomaton } from './position-automaton.ts';
 
 /**
  * How the time to refuse a string can grow with its length. `exponential`: a repeated group can match one text in

@@ -1,9 +1,9 @@
 /** Draws strings for a JSON Schema, and says whether a known one suits it. */
 import { generateSync } from 'json-schema-faker';
-import type { Draw } from '../user-options.js';
-import { SHORT_LENGTH, type Field, type Scalar } from './field.js';
-import { matches } from './patterns.js';
-import type { ScalarSchema } from './schema.js';
+import type { Draw } from '../user-options.ts';
+import { SHORT_LENGTH, type Field, type Scalar } from './field.ts';
+import { matches } from './patterns.ts';
+import type { ScalarSchema } from './schema.ts';
 
 /** The share of the strings that are as short as they may be, so that a failure is easy to read. */
 const SHORT_RATE = 0.85;

@@ -1,8 +1,8 @@
 /** Draws times near the caller's clock, as dates, ISO strings or Unix milliseconds. */
-import type { Draw } from '../user-options.js';
-import { suitsNumber } from './numbers.js';
-import { matches } from './patterns.js';
-import type { Scalar } from './field.js';
+import type { Draw } from '../user-options.ts';
+import { suitsNumber } from './numbers.ts';
+import { matches } from './patterns.ts';
+import type { Scalar } from './field.ts';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;

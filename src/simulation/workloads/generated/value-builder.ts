@@ -1,9 +1,9 @@
 /** Builds a value in the shape of a JSON Schema. It need not be valid, since the schema may lack some checks. */
-import { resolve } from '../../../definitions/calls/json-schemas.js';
-import type { Draw } from '../user-options.js';
-import type { Field } from './field.js';
-import type { Schema } from './schema.js';
-import type { ChooseScalar } from './value-pool.js';
+import { resolve } from '../../../definitions/calls/json-schemas.ts';
+import type { Draw } from '../user-options.ts';
+import type { Field } from './field.ts';
+import type { Schema } from './schema.ts';
+import type { ChooseScalar } from './value-pool.ts';
 
 /** Below this many references, only required parts are drawn, and below twice as many, nothing is. */
 const MAX_REFERENCES = 4;

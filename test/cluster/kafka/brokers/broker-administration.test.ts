@@ -2,11 +2,11 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import type { Cluster, PartitionInfo } from '../../../../src/index.js';
-import { withCluster, withSharedCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import type { Cluster, PartitionInfo } from '../../../../src/index.ts';
+import { withCluster, withSharedCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
 
 const { ErrorCode } = kafka;
 const test = suite('administration of brokers');

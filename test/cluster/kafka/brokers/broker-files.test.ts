@@ -2,9 +2,9 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withCluster } from '../../../support/clusters.js';
-import { withDataDir } from '../../../support/storage/data-dirs.js';
-import { countOpenHandles } from '../../../support/runtime/threads.js';
+import { withCluster } from '../../../support/clusters.ts';
+import { withDataDir } from '../../../support/storage/data-dirs.ts';
+import { countOpenHandles } from '../../../support/runtime/threads.ts';
 
 const test = suite('files of brokers');
 const NAME = 'n'.repeat(249);

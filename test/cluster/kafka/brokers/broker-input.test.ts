@@ -5,11 +5,11 @@
 import { connect } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import type { Cluster } from '../../../../src/index.js';
-import { withCluster, withSharedCluster } from '../../../support/clusters.js';
-import { eventually, withDeadline } from '../../../support/deadline.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import type { Cluster } from '../../../../src/index.ts';
+import { withCluster, withSharedCluster } from '../../../support/clusters.ts';
+import { eventually, withDeadline } from '../../../support/deadline.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
 
 const test = suite('bad input to a broker');
 

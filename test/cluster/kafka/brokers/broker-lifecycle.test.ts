@@ -13,12 +13,12 @@ import {
   type Cluster,
   type HeartbeatAnswer,
   type MetadataStore,
-} from '../../../../src/index.js';
-import { must } from '../../../../src/base/errors/assert.js';
-import { eventually } from '../../../support/deadline.js';
-import { MANY_TOPICS } from '../../../support/kafka/many-topics.js';
-import { codeOf, equalState, leaderAndFollowers, withCluster } from '../../../support/clusters.js';
-import { isInFull } from '../../../support/in-full.js';
+} from '../../../../src/index.ts';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { eventually } from '../../../support/deadline.ts';
+import { MANY_TOPICS } from '../../../support/kafka/many-topics.ts';
+import { codeOf, equalState, leaderAndFollowers, withCluster } from '../../../support/clusters.ts';
+import { isInFull } from '../../../support/in-full.ts';
 
 const test = suite('cluster: broker lifecycle');
 

@@ -1,10 +1,10 @@
 /** Requests that mix valid and impossible parts: each part gets its own answer. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../../src/index.js';
-import { withSharedCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { withSharedCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
 
 const { ErrorCode, NO_UUID: topicId } = kafka;
 const test = suite('requests to a broker');

@@ -1,9 +1,9 @@
 /** Settings that Kafka's clients change while the cluster runs, and what brokers do with them afterwards. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../../src/index.js';
-import { withCluster } from '../../../support/clusters.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { withCluster } from '../../../support/clusters.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
 
 const { ErrorCode } = kafka;
 const test = suite('settings that clients change');

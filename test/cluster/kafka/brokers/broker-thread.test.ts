@@ -6,11 +6,11 @@ import { connect, type Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../../src/index.js';
-import { withCluster } from '../../../support/clusters.js';
-import { withDataDir } from '../../../support/storage/data-dirs.js';
-import { eventually } from '../../../support/deadline.js';
-import { ask, batchOf, metadata, NO_UUID, produce, writeRequest } from '../../../support/kafka/kafka-client.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { withCluster } from '../../../support/clusters.ts';
+import { withDataDir } from '../../../support/storage/data-dirs.ts';
+import { eventually } from '../../../support/deadline.ts';
+import { ask, batchOf, metadata, NO_UUID, produce, writeRequest } from '../../../support/kafka/kafka-client.ts';
 
 const test = suite('cluster: the thread of a broker');
 

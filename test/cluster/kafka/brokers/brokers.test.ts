@@ -2,12 +2,12 @@
 import kafkajs, { Kafka, logLevel, type Consumer } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { recover, type BrokerInfo, type Cluster, type PartitionInfo } from '../../../../src/index.js';
-import { must } from '../../../../src/base/errors/assert.js';
-import { withDataDir } from '../../../support/storage/data-dirs.js';
-import { codeOf, startTestCluster, withCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
-import { ask, deleteRecords } from '../../../support/kafka/kafka-client.js';
+import { recover, type BrokerInfo, type Cluster, type PartitionInfo } from '../../../../src/index.ts';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { withDataDir } from '../../../support/storage/data-dirs.ts';
+import { codeOf, startTestCluster, withCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
+import { ask, deleteRecords } from '../../../support/kafka/kafka-client.ts';
 
 /** The fault that this looks for showed itself in one life of five. */
 const LIVES = 20;

@@ -9,11 +9,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { effectiveSettingsOf, type Cluster } from '../../../../src/index.js';
-import { withCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
-import { clientOf } from '../../../support/kafka/listeners.js';
+import { effectiveSettingsOf, type Cluster } from '../../../../src/index.ts';
+import { withCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
+import { clientOf } from '../../../support/kafka/listeners.ts';
 
 const { ErrorCode } = kafka;
 const dataDir = mkdtempSync(join(tmpdir(), 'conclave-changed-'));

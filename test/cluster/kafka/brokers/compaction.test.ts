@@ -5,11 +5,11 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../../src/index.js';
-import { withCluster } from '../../../support/clusters.js';
-import { withDataDir } from '../../../support/storage/data-dirs.js';
-import { eventually } from '../../../support/deadline.js';
-import { ask, describeLogDirs } from '../../../support/kafka/kafka-client.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { withCluster } from '../../../support/clusters.ts';
+import { withDataDir } from '../../../support/storage/data-dirs.ts';
+import { eventually } from '../../../support/deadline.ts';
+import { ask, describeLogDirs } from '../../../support/kafka/kafka-client.ts';
 
 const test = suite('compacted topics');
 const TOPIC = 'prices';

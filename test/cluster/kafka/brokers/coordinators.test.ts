@@ -1,10 +1,10 @@
 /** Which broker coordinates a group or a transactional id, and what the other brokers say. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../../src/index.js';
-import { withCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { withCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
 
 const { ErrorCode } = kafka;
 const test = suite('coordinators');

@@ -1,8 +1,8 @@
 /** Requests about groups that Kafka refuses. Without `strict` they still work, and each is a finding. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withSharedCluster } from '../../../support/clusters.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
+import { withSharedCluster } from '../../../support/clusters.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
 
 const test = suite('findings about groups');
 const partitions = [{ partitionIndex: 0, committedOffset: 1 }];

@@ -1,8 +1,8 @@
 /** Strict brokers order the lists of their responses as Apache Kafka 4.4 does. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withSharedCluster } from '../../../support/clusters.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
+import { withSharedCluster } from '../../../support/clusters.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
 
 const test = suite('the order of lists');
 const { ask, NO_UUID } = kafka;

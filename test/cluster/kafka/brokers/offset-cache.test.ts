@@ -1,9 +1,9 @@
 /** OffsetFetch responds from the broker's memory, and yet shows every change, whoever has made it. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../../src/index.js';
-import { withCluster } from '../../../support/clusters.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { withCluster } from '../../../support/clusters.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
 
 const test = suite('the offset cache');
 

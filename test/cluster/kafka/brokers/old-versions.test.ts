@@ -1,9 +1,9 @@
 /** Versions that Kafka 4 has removed: brokers serve them and report that, and strict ones behave like Kafka. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
-import { apiVersions, ask, fetch, offsetFetch, produce } from '../../../support/kafka/kafka-client.js';
+import { withCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
+import { apiVersions, ask, fetch, offsetFetch, produce } from '../../../support/kafka/kafka-client.ts';
 
 const test = suite('old versions');
 

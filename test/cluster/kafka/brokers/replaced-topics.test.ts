@@ -1,8 +1,8 @@
 /** The first leader epoch of a topic that a client has replaced. librdkafka stalls if it is lower than before. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withCluster } from '../../../support/clusters.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
+import { withCluster } from '../../../support/clusters.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
 
 const test = suite('replaced topics');
 const timeoutMs = 60_000;

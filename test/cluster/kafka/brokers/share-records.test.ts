@@ -4,11 +4,11 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../../src/index.js';
-import { withCluster, withSharedCluster } from '../../../support/clusters.js';
-import { withDataDir } from '../../../support/storage/data-dirs.js';
-import { eventually } from '../../../support/deadline.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { withCluster, withSharedCluster } from '../../../support/clusters.ts';
+import { withDataDir } from '../../../support/storage/data-dirs.ts';
+import { eventually } from '../../../support/deadline.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
 
 const { ErrorCode } = kafka;
 const test = suite('share partitions');

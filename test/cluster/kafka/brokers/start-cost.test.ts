@@ -8,10 +8,10 @@ import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import * as compiled from '../../../../src/index.js';
-import { randomUuid } from '../../../../src/base/random/random-uuid.js';
-import { withDataDir } from '../../../support/storage/data-dirs.js';
-import { runProgram } from '../../../support/project/installed-package.js';
+import * as compiled from '../../../../src/index.ts';
+import { randomUuid } from '../../../../src/base/random/random-uuid.ts';
+import { withDataDir } from '../../../support/storage/data-dirs.ts';
+import { runProgram } from '../../../support/project/installed-package.ts';
 
 const test = suite('cost of a start');
 const built = fileURLToPath(new URL('../../../../', import.meta.url));

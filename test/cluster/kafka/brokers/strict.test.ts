@@ -5,11 +5,11 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../../src/index.js';
-import { codeOf, withCluster } from '../../../support/clusters.js';
-import { startCommand } from '../../../support/cli/command.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
-import { pause } from '../../../support/runtime/pause.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { codeOf, withCluster } from '../../../support/clusters.ts';
+import { startCommand } from '../../../support/cli/command.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
+import { pause } from '../../../support/runtime/pause.ts';
 
 const test = suite('strict brokers and findings');
 const { ask, ErrorCode, NO_UUID } = kafka;

@@ -1,9 +1,9 @@
 /** What only strict brokers refuse in transactions, ACLs and quotas: other brokers go on, and report a finding. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../../src/index.js';
-import { withCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { withCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
 import {
   alterClientQuotas,
   ask,
@@ -17,7 +17,7 @@ import {
   NO_UUID,
   produce,
   txnOffsetCommit,
-} from '../../../support/kafka/kafka-client.js';
+} from '../../../support/kafka/kafka-client.ts';
 
 const test = suite('findings about transactions and security');
 

@@ -1,8 +1,8 @@
 /** The status leaves out a broker that has ended and was unregistered, whatever happens to the Raft nodes. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
+import { withCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
 
 const test = suite('an unregistered broker');
 

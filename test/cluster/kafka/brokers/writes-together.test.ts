@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../../src/index.js';
-import { withCluster, withSharedCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { withCluster, withSharedCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
 import {
   batchOf,
   FrameAssembler,
@@ -13,7 +13,7 @@ import {
   produce,
   readResponse,
   writeRequest,
-} from '../../../support/kafka/kafka-client.js';
+} from '../../../support/kafka/kafka-client.ts';
 
 const VERSION = 7;
 

@@ -1,10 +1,10 @@
 /** Cut and slow links between brokers, as a producer sees them that waits for the followers. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../../src/index.js';
-import { codeOf, withSharedCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { codeOf, withSharedCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
 
 const { ErrorCode } = kafka;
 const test = suite('links of brokers');

@@ -5,9 +5,9 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../../src/index.js';
-import { codeOf, withCluster, withSharedCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { codeOf, withCluster, withSharedCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
 import {
   ask,
   fetch,
@@ -17,7 +17,7 @@ import {
   produce,
   batchOf,
   ErrorCode,
-} from '../../../support/kafka/kafka-client.js';
+} from '../../../support/kafka/kafka-client.ts';
 
 const test = suite('disturbed clients');
 

@@ -5,10 +5,10 @@
 import { CompressionTypes, Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster, DisturbedRequests, RequestFault } from '../../../../src/index.js';
-import { codeOf, withCluster, withSharedCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
-import { ask, batchOf, fetch, metadata, NO_UUID, produce } from '../../../support/kafka/kafka-client.js';
+import type { Cluster, DisturbedRequests, RequestFault } from '../../../../src/index.ts';
+import { codeOf, withCluster, withSharedCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
+import { ask, batchOf, fetch, metadata, NO_UUID, produce } from '../../../support/kafka/kafka-client.ts';
 
 const test = suite('faults of requests');
 const ONE = { nodes: 1, brokers: 1 };

@@ -5,9 +5,9 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../../src/index.js';
-import { codeOf, withSharedCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { codeOf, withSharedCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
 
 const test = suite('faults of the state');
 const STRICT = { nodes: 1, brokers: { count: 2, strict: true } };

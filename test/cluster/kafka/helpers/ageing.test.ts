@@ -5,12 +5,12 @@
 import kafkajs from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { restoreSnapshot, type Cluster } from '../../../../src/index.js';
-import { codeOf, withCluster, withSharedCluster } from '../../../support/clusters.js';
-import { withDataDir } from '../../../support/storage/data-dirs.js';
-import { eventually } from '../../../support/deadline.js';
-import { PartitionClient } from '../../../support/kafka/partition-client.js';
-import { isInFull } from '../../../support/in-full.js';
+import { restoreSnapshot, type Cluster } from '../../../../src/index.ts';
+import { codeOf, withCluster, withSharedCluster } from '../../../support/clusters.ts';
+import { withDataDir } from '../../../support/storage/data-dirs.ts';
+import { eventually } from '../../../support/deadline.ts';
+import { PartitionClient } from '../../../support/kafka/partition-client.ts';
+import { isInFull } from '../../../support/in-full.ts';
 
 const test = suite('cluster: ageing');
 const HOUR = 3_600_000;

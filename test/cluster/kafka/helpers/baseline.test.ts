@@ -5,17 +5,17 @@
 import kafkajs from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Baseline, Cluster } from '../../../../src/index.js';
-import { codeOf, withCluster, withSharedCluster } from '../../../support/clusters.js';
-import { withDataDir } from '../../../support/storage/data-dirs.js';
+import type { Baseline, Cluster } from '../../../../src/index.ts';
+import { codeOf, withCluster, withSharedCluster } from '../../../support/clusters.ts';
+import { withDataDir } from '../../../support/storage/data-dirs.ts';
 import {
   alterUserScramCredentials,
   ask,
   describeUserScramCredentials,
   metadata,
   NO_UUID,
-} from '../../../support/kafka/kafka-client.js';
-import { askRegistry, register } from '../../../support/registry/registry.js';
+} from '../../../support/kafka/kafka-client.ts';
+import { askRegistry, register } from '../../../support/registry/registry.ts';
 
 const { Kafka, logLevel, AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } = kafkajs;
 

@@ -4,12 +4,12 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../../src/index.js';
-import { codeOf, withSharedCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
-import { PartitionClient } from '../../../support/kafka/partition-client.js';
-import { askRegistry, register } from '../../../support/registry/registry.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { codeOf, withSharedCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
+import { PartitionClient } from '../../../support/kafka/partition-client.ts';
+import { askRegistry, register } from '../../../support/registry/registry.ts';
 
 const test = suite('cluster: clear');
 

@@ -4,9 +4,9 @@ import { connect } from 'node:net';
 import { Kafka, logLevel, type KafkaConfig } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type ClientError, type ClientInfo, type Cluster } from '../../../../src/index.js';
-import { withCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
+import { startCluster, type ClientError, type ClientInfo, type Cluster } from '../../../../src/index.ts';
+import { withCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
 import {
   apiVersions,
   ask,
@@ -16,7 +16,7 @@ import {
   metadata,
   NO_UUID,
   produce,
-} from '../../../support/kafka/kafka-client.js';
+} from '../../../support/kafka/kafka-client.ts';
 
 const test = suite('clients');
 

@@ -2,12 +2,12 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { messageOf } from '../../../../src/base/errors/errors.js';
-import type { Cluster } from '../../../../src/index.js';
-import { codeOf, withCluster, withSharedCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
-import { PartitionClient } from '../../../support/kafka/partition-client.js';
+import { messageOf } from '../../../../src/base/errors/errors.ts';
+import type { Cluster } from '../../../../src/index.ts';
+import { codeOf, withCluster, withSharedCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
+import { PartitionClient } from '../../../support/kafka/partition-client.ts';
 
 const test = suite('cluster: idle');
 

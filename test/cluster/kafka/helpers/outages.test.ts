@@ -5,18 +5,18 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { messageOf } from '../../../../src/base/errors/errors.js';
-import type { Cluster } from '../../../../src/index.js';
-import { recordWaits } from '../../../support/runtime/recorded-waits.js';
-import { NOTICEABLE_MS } from '../../../../src/kafka/broker/wait-durations.js';
-import { withCluster } from '../../../support/clusters.js';
-import { withDataDir } from '../../../support/storage/data-dirs.js';
-import { eventually } from '../../../support/deadline.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
-import { PartitionClient } from '../../../support/kafka/partition-client.js';
-import { pause } from '../../../support/runtime/pause.js';
-import { warningsOf } from '../../../support/warnings.js';
-import { isInFull } from '../../../support/in-full.js';
+import { messageOf } from '../../../../src/base/errors/errors.ts';
+import type { Cluster } from '../../../../src/index.ts';
+import { recordWaits } from '../../../support/runtime/recorded-waits.ts';
+import { NOTICEABLE_MS } from '../../../../src/kafka/broker/wait-durations.ts';
+import { withCluster } from '../../../support/clusters.ts';
+import { withDataDir } from '../../../support/storage/data-dirs.ts';
+import { eventually } from '../../../support/deadline.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
+import { PartitionClient } from '../../../support/kafka/partition-client.ts';
+import { pause } from '../../../support/runtime/pause.ts';
+import { warningsOf } from '../../../support/warnings.ts';
+import { isInFull } from '../../../support/in-full.ts';
 
 const test = suite('cluster: outages');
 

@@ -5,10 +5,10 @@
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../../src/index.js';
-import { withSharedCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
-import { ask, metadata, NO_UUID } from '../../../support/kafka/kafka-client.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { withSharedCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
+import { ask, metadata, NO_UUID } from '../../../support/kafka/kafka-client.ts';
 
 const test = suite('cluster: the report of a test');
 

@@ -6,10 +6,10 @@ import * as fc from 'fast-check';
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../../src/index.js';
-import { codeOf, withCluster } from '../../../support/clusters.js';
-import { damageLog, withDataDir } from '../../../support/storage/data-dirs.js';
-import { eventually } from '../../../support/deadline.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { codeOf, withCluster } from '../../../support/clusters.ts';
+import { damageLog, withDataDir } from '../../../support/storage/data-dirs.ts';
+import { eventually } from '../../../support/deadline.ts';
 import {
   addOffsetsToTxn,
   ask,
@@ -17,7 +17,7 @@ import {
   initProducerId,
   metadata,
   NO_UUID,
-} from '../../../support/kafka/kafka-client.js';
+} from '../../../support/kafka/kafka-client.ts';
 
 const test = suite('cluster: reset');
 

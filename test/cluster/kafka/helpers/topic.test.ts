@@ -2,10 +2,10 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import type { PartitionInfo, TopicMessage } from '../../../../src/index.js';
-import { codeOf, withCluster, withSharedCluster } from '../../../support/clusters.js';
-import { openTransaction } from '../../../support/kafka/open-transaction.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import type { PartitionInfo, TopicMessage } from '../../../../src/index.ts';
+import { codeOf, withCluster, withSharedCluster } from '../../../support/clusters.ts';
+import { openTransaction } from '../../../support/kafka/open-transaction.ts';
 
 const test = suite('topics');
 

@@ -2,15 +2,15 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { messageOf } from '../../../../src/base/errors/errors.js';
-import type { Cluster } from '../../../../src/index.js';
-import { codeOf, withSharedCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
-import { recordWaits } from '../../../support/runtime/recorded-waits.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
-import { PartitionClient } from '../../../support/kafka/partition-client.js';
-import { pause } from '../../../support/runtime/pause.js';
-import { warningsOf } from '../../../support/warnings.js';
+import { messageOf } from '../../../../src/base/errors/errors.ts';
+import type { Cluster } from '../../../../src/index.ts';
+import { codeOf, withSharedCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
+import { recordWaits } from '../../../support/runtime/recorded-waits.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
+import { PartitionClient } from '../../../support/kafka/partition-client.ts';
+import { pause } from '../../../support/runtime/pause.ts';
+import { warningsOf } from '../../../support/warnings.ts';
 
 const test = suite('cluster: waitForCommits');
 

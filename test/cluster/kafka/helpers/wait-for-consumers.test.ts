@@ -5,7 +5,7 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withCluster } from '../../../support/clusters.js';
+import { withCluster } from '../../../support/clusters.ts';
 
 const test = suite('cluster: the wait for consumers');
 

@@ -8,12 +8,12 @@ import { connect as connectWithTls } from 'node:tls';
 import { Kafka, logLevel, type KafkaConfig, type SASLOptions } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import { ClusterError, startCluster, type Cluster, type LogSink } from '../../../../src/index.js';
-import { makeCertificates, opensslProgram } from '../../../support/kafka/certificates.js';
-import { withCluster } from '../../../support/clusters.js';
-import { eventually, withDeadline } from '../../../support/deadline.js';
-import { isInFull } from '../../../support/in-full.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { ClusterError, startCluster, type Cluster, type LogSink } from '../../../../src/index.ts';
+import { makeCertificates, opensslProgram } from '../../../support/kafka/certificates.ts';
+import { withCluster } from '../../../support/clusters.ts';
+import { eventually, withDeadline } from '../../../support/deadline.ts';
+import { isInFull } from '../../../support/in-full.ts';
 
 const test = suite('security of brokers');
 const users = { alice: 'the secret of alice', 'bob=,ü': 'pässword' };

@@ -1,9 +1,9 @@
 /** `firstId: 0`: Kafka's clients see the ids of brokers from 0, and everything else keeps them from 1. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { connectKafka } from '../../../../src/index.js';
-import { withCluster } from '../../../support/clusters.js';
-import { ask, createTopics, describeConfigs, findCoordinator, metadata } from '../../../support/kafka/kafka-client.js';
+import { connectKafka } from '../../../../src/index.ts';
+import { withCluster } from '../../../support/clusters.ts';
+import { ask, createTopics, describeConfigs, findCoordinator, metadata } from '../../../support/kafka/kafka-client.ts';
 
 const THROTTLED = 'leader.replication.throttled.replicas';
 

@@ -10,10 +10,10 @@ import { join } from 'node:path';
 import kafkajs, { Partitioners } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type ClusterOptions } from '../../../../src/index.js';
-import { withCluster } from '../../../support/clusters.js';
-import { ask, fetch, NO_UUID } from '../../../support/kafka/kafka-client.js';
-import { clientOf } from '../../../support/kafka/listeners.js';
+import { startCluster, type ClusterOptions } from '../../../../src/index.ts';
+import { withCluster } from '../../../support/clusters.ts';
+import { ask, fetch, NO_UUID } from '../../../support/kafka/kafka-client.ts';
+import { clientOf } from '../../../support/kafka/listeners.ts';
 
 const test = suite("Kafka's settings");
 const folder = mkdtempSync(join(tmpdir(), 'conclave-settings-'));

@@ -8,11 +8,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { connect, type ConnectionOptions } from 'node:tls';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster } from '../../../../src/index.js';
-import { makeCertificates, opensslProgram } from '../../../support/kafka/certificates.js';
-import { withCluster } from '../../../support/clusters.js';
-import { clientOf, CONTAINER, openPort, roundTrip, type ClientOptions } from '../../../support/kafka/listeners.js';
-import { isInFull } from '../../../support/in-full.js';
+import { startCluster, type Cluster } from '../../../../src/index.ts';
+import { makeCertificates, opensslProgram } from '../../../support/kafka/certificates.ts';
+import { withCluster } from '../../../support/clusters.ts';
+import { clientOf, CONTAINER, openPort, roundTrip, type ClientOptions } from '../../../support/kafka/listeners.ts';
+import { isInFull } from '../../../support/in-full.ts';
 
 const test = suite('listeners');
 const onWarning = (): void => undefined;

@@ -1,11 +1,11 @@
 /** The ids and settings with which brokers start, and the fields in which clients see those ids. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { APIS } from '../../../../src/kafka/broker/apis/handlers.js';
-import { SETTINGS } from '../../../../src/kafka/broker/settings/catalog.js';
-import { brokerOptions } from '../../../../src/cluster/kafka/options/broker-options.js';
-import { mayHaveBrokerIds } from '../../../../src/kafka/protocol/broker-ids.js';
-import type { Fields } from '../../../../src/kafka/protocol/fields.js';
+import { APIS } from '../../../../src/kafka/broker/apis/handlers.ts';
+import { SETTINGS } from '../../../../src/kafka/broker/settings/catalog.ts';
+import { brokerOptions } from '../../../../src/cluster/kafka/options/broker-options.ts';
+import { mayHaveBrokerIds } from '../../../../src/kafka/protocol/broker-ids.ts';
+import type { Fields } from '../../../../src/kafka/protocol/fields.ts';
 
 function numbersIn(fields: Fields): string[] {
   return Object.entries(fields).flatMap(([name, { kind, element, members }]) =>

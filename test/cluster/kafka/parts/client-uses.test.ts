@@ -1,7 +1,7 @@
 /** Which uses of clients outlast their connections. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClientUses } from '../../../../src/cluster/kafka/hosts/client-uses.js';
+import { ClientUses } from '../../../../src/cluster/kafka/hosts/client-uses.ts';
 
 const test = suite('the uses of clients');
 

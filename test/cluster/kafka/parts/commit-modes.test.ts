@@ -1,10 +1,10 @@
 /** Which groups count as committing while they work, from drawn services whose kind is known. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Commit, Delivery } from '../../../../src/kafka/broker/clients/activity.js';
-import { CommitModes } from '../../../../src/cluster/kafka/waits/commit-modes.js';
-import type { Consumers } from '../../../../src/cluster/kafka/waits/consumers.js';
-import { createRandom, drawInteger } from '../../../../src/base/random/random.js';
+import type { Commit, Delivery } from '../../../../src/kafka/broker/clients/activity.ts';
+import { CommitModes } from '../../../../src/cluster/kafka/waits/commit-modes.ts';
+import type { Consumers } from '../../../../src/cluster/kafka/waits/consumers.ts';
+import { createRandom, drawInteger } from '../../../../src/base/random/random.ts';
 
 const test = suite('the commit habits of groups');
 

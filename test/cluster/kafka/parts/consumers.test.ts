@@ -1,7 +1,7 @@
 /** Which members a wait still expects to join their group. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Consumers } from '../../../../src/cluster/kafka/waits/consumers.js';
+import { Consumers } from '../../../../src/cluster/kafka/waits/consumers.ts';
 
 test('a member that has learned of its eviction is expected for 15 s, and one after a reset only briefly', () => {
   const isExpected = (state: 'evicted' | 'refused', unixMs: number): boolean => {

@@ -1,12 +1,12 @@
 /** Consumers read from the follower in their rack, and return to the leader if it lags or dies. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import { batchOf } from '../../../../src/kafka/protocol/records.js';
-import { BrokerNetwork } from '../../../kafka/broker/broker-network.js';
-import { withCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
-import { ask, ErrorCode, fetch, NO_UUID } from '../../../support/kafka/kafka-client.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { batchOf } from '../../../../src/kafka/protocol/records.ts';
+import { BrokerNetwork } from '../../../kafka/broker/broker-network.ts';
+import { withCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
+import { ask, ErrorCode, fetch, NO_UUID } from '../../../support/kafka/kafka-client.ts';
 
 const test = suite('reads from followers');
 

@@ -1,12 +1,12 @@
 /** A write that brokers keep refusing ends between two attempts, so that its outcome is known. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ClusterError } from '../../../../src/base/errors/errors.js';
-import { withClient, type HelperContext } from '../../../../src/cluster/kafka/helpers/helper-client.js';
-import { deadlineIn } from '../../../../src/consensus/client/waiting.js';
-import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
-import { produce } from '../../../../src/kafka/protocol/schemas/records.js';
-import { ManualClock } from '../../../consensus/client/manual-clock.js';
+import type { ClusterError } from '../../../../src/base/errors/errors.ts';
+import { withClient, type HelperContext } from '../../../../src/cluster/kafka/helpers/helper-client.ts';
+import { deadlineIn } from '../../../../src/consensus/client/waiting.ts';
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.ts';
+import { produce } from '../../../../src/kafka/protocol/schemas/records.ts';
+import { ManualClock } from '../../../consensus/client/manual-clock.ts';
 
 const test = suite('a refused write');
 

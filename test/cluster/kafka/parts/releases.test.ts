@@ -1,16 +1,16 @@
 /** What brokers offer as a Kafka 4.4 and as an older release, and how they refuse what Conclave does not set up. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { APIS } from '../../../../src/kafka/broker/apis/handlers.js';
-import { startCluster } from '../../../../src/index.js';
-import { Connection } from '../../../../src/kafka/client/connection.js';
-import { authenticate } from '../../../../src/kafka/client/authentication.js';
-import { Release, releaseOf, RELEASES } from '../../../../src/kafka/protocol/releases.js';
-import * as operators from '../../../../src/kafka/protocol/schemas/operators.js';
-import { codeOf, withCluster } from '../../../support/clusters.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
-import { CHANGES, SETTING_CHANGES } from '../../../../src/kafka/protocol/release-changes.js';
-import { TOPIC_SETTINGS } from '../../../../src/metadata/settings/topic-settings.js';
+import { APIS } from '../../../../src/kafka/broker/apis/handlers.ts';
+import { startCluster } from '../../../../src/index.ts';
+import { Connection } from '../../../../src/kafka/client/connection.ts';
+import { authenticate } from '../../../../src/kafka/client/authentication.ts';
+import { Release, releaseOf, RELEASES } from '../../../../src/kafka/protocol/releases.ts';
+import * as operators from '../../../../src/kafka/protocol/schemas/operators.ts';
+import { codeOf, withCluster } from '../../../support/clusters.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
+import { CHANGES, SETTING_CHANGES } from '../../../../src/kafka/protocol/release-changes.ts';
+import { TOPIC_SETTINGS } from '../../../../src/metadata/settings/topic-settings.ts';
 
 const { apiVersions, ask, ErrorCode } = kafka;
 const test = suite('releases');

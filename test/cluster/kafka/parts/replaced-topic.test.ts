@@ -1,14 +1,14 @@
 /** After its topic was replaced, a clear waits for the next fetch of a slow member. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { BrokerSet } from '../../../../src/cluster/kafka/hosts/broker-set.js';
-import { LOOKUP_TIMEOUT_MS } from '../../../../src/kafka/broker/wait-durations.js';
-import { withCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
-import { PartitionClient } from '../../../support/kafka/partition-client.js';
-import { pause } from '../../../support/runtime/pause.js';
-import { recordWaits } from '../../../support/runtime/recorded-waits.js';
-import { warningsOf } from '../../../support/warnings.js';
+import { BrokerSet } from '../../../../src/cluster/kafka/hosts/broker-set.ts';
+import { LOOKUP_TIMEOUT_MS } from '../../../../src/kafka/broker/wait-durations.ts';
+import { withCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
+import { PartitionClient } from '../../../support/kafka/partition-client.ts';
+import { pause } from '../../../support/runtime/pause.ts';
+import { recordWaits } from '../../../support/runtime/recorded-waits.ts';
+import { warningsOf } from '../../../support/warnings.ts';
 
 const test = suite('a clear after a replaced topic');
 

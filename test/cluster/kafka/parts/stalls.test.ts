@@ -1,8 +1,8 @@
 /** What a report says of a consumer that has stopped fetching. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { stoppedFetchLines } from '../../../../src/cluster/kafka/report/stalls.js';
-import type { TestActivity } from '../../../../src/cluster/kafka/report/test-activity.js';
+import { stoppedFetchLines } from '../../../../src/cluster/kafka/report/stalls.ts';
+import type { TestActivity } from '../../../../src/cluster/kafka/report/test-activity.ts';
 
 const test = suite('stalls in a report');
 

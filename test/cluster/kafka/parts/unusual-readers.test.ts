@@ -1,12 +1,12 @@
 /** Waits and clears beside consumers that read from a follower, have left, or do not come back. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../../src/index.js';
-import { withSharedCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
-import { PartitionClient } from '../../../support/kafka/partition-client.js';
-import { warningsOf } from '../../../support/warnings.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { withSharedCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
+import { PartitionClient } from '../../../support/kafka/partition-client.ts';
+import { warningsOf } from '../../../support/warnings.ts';
 
 const test = suite('unusual readers');
 const OPTIONS = { nodes: 1, brokers: 2, proposalTimeoutMs: 120_000 };

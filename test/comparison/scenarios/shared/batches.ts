@@ -1,9 +1,9 @@
 /** Record batches as producers send them, and with one flaw each. */
-import { must } from '../../../../src/base/errors/assert.js';
-import { CODECS } from '../../../../src/kafka/protocol/compression.js';
-import { crc32c } from '../../../../src/kafka/protocol/crc32c.js';
-import { HEADER_BYTES, rewriteBatch } from '../../../../src/kafka/protocol/record-batch.js';
-import { batchOf, type BatchOptions } from '../../../../src/kafka/protocol/records.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { CODECS } from '../../../../src/kafka/protocol/compression.ts';
+import { crc32c } from '../../../../src/kafka/protocol/crc32c.ts';
+import { HEADER_BYTES, rewriteBatch } from '../../../../src/kafka/protocol/record-batch.ts';
+import { batchOf, type BatchOptions } from '../../../../src/kafka/protocol/records.ts';
 
 /** In the year 2001. Other times are given relative to it. */
 export const PAST = 1e12;

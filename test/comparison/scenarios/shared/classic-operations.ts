@@ -1,11 +1,11 @@
 /** The requests of members of the classic group protocol. */
 import * as fc from 'fast-check';
-import { must } from '../../../../src/base/errors/assert.js';
-import type { RequestOf, ResponseOf } from '../../../../src/kafka/protocol/api.js';
-import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
-import * as apis from '../../../../src/kafka/protocol/schemas/groups.js';
-import type { Clients } from '../../clients.js';
-import { mostly, operation, versionOf, type Operation } from '../../scenario.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import type { RequestOf, ResponseOf } from '../../../../src/kafka/protocol/api.ts';
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.ts';
+import * as apis from '../../../../src/kafka/protocol/schemas/groups.ts';
+import type { Clients } from '../../clients.ts';
+import { mostly, operation, versionOf, type Operation } from '../../scenario.ts';
 import {
   collect,
   consumerBytes,
@@ -22,8 +22,8 @@ import {
   type GroupState,
   type Identity,
   type Member,
-} from './group-members.js';
-import { noteJoin, noteLeave } from './group-situations.js';
+} from './group-members.ts';
+import { noteJoin, noteLeave } from './group-situations.ts';
 
 export const MIN_SESSION_MS = 500;
 const KNOWS_SEVERAL_MEMBERS = 3;

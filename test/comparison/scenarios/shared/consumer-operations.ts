@@ -1,13 +1,13 @@
 /** The heartbeats of members of the consumer protocol (KIP-848). */
 import * as fc from 'fast-check';
-import { must } from '../../../../src/base/errors/assert.js';
-import type { RequestOf, ResponseOf } from '../../../../src/kafka/protocol/api.js';
-import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
-import { createPartitions, deleteTopics } from '../../../../src/kafka/protocol/schemas/administration.js';
-import { consumerGroupHeartbeat } from '../../../../src/kafka/protocol/schemas/groups.js';
-import type { Clients } from '../../clients.js';
-import { mostly, operation, versionOf, type Operation } from '../../scenario.js';
-import { mayLeave } from './classic-operations.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import type { RequestOf, ResponseOf } from '../../../../src/kafka/protocol/api.ts';
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.ts';
+import { createPartitions, deleteTopics } from '../../../../src/kafka/protocol/schemas/administration.ts';
+import { consumerGroupHeartbeat } from '../../../../src/kafka/protocol/schemas/groups.ts';
+import type { Clients } from '../../clients.ts';
+import { mostly, operation, versionOf, type Operation } from '../../scenario.ts';
+import { mayLeave } from './classic-operations.ts';
 import {
   collect,
   flawGiven,
@@ -19,9 +19,9 @@ import {
   type Flaw,
   type GroupState,
   type Member,
-} from './group-members.js';
-import { noteFirstBeat, noteLeave } from './group-situations.js';
-import { createTopic, TIMEOUT_MS, UNKNOWN_ID } from './topics.js';
+} from './group-members.ts';
+import { noteFirstBeat, noteLeave } from './group-situations.ts';
+import { createTopic, TIMEOUT_MS, UNKNOWN_ID } from './topics.ts';
 
 type Changes = Partial<RequestOf<typeof consumerGroupHeartbeat>>;
 

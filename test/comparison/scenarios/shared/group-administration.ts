@@ -1,12 +1,12 @@
 /** The requests about a group and its offsets that work under both protocols. */
 import * as fc from 'fast-check';
-import { must } from '../../../../src/base/errors/assert.js';
-import type { ResponseOf } from '../../../../src/kafka/protocol/api.js';
-import * as apis from '../../../../src/kafka/protocol/schemas/groups.js';
-import { BROKER_IDS, type Clients } from '../../clients.js';
-import { mostly, operation, versionOf, type Operation } from '../../scenario.js';
-import { flawGiven, identityOf, routeOf, type Flaw, type GroupState, type Identity } from './group-members.js';
-import { UNKNOWN_ID } from './topics.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import type { ResponseOf } from '../../../../src/kafka/protocol/api.ts';
+import * as apis from '../../../../src/kafka/protocol/schemas/groups.ts';
+import { BROKER_IDS, type Clients } from '../../clients.ts';
+import { mostly, operation, versionOf, type Operation } from '../../scenario.ts';
+import { flawGiven, identityOf, routeOf, type Flaw, type GroupState, type Identity } from './group-members.ts';
+import { UNKNOWN_ID } from './topics.ts';
 
 const topicName = mostly(fc.constantFrom('@a', '@a', '@b'), '@unknown', '');
 const partition = mostly(fc.integer({ min: 0, max: 2 }), -1, 9);

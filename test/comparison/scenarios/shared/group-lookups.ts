@@ -1,9 +1,9 @@
 /** FindCoordinator. */
 import * as fc from 'fast-check';
-import type { ResponseOf } from '../../../../src/kafka/protocol/api.js';
-import { findCoordinator } from '../../../../src/kafka/protocol/schemas/groups.js';
-import { mostly, operation, versionOf } from '../../scenario.js';
-import type { GroupState } from './group-members.js';
+import type { ResponseOf } from '../../../../src/kafka/protocol/api.ts';
+import { findCoordinator } from '../../../../src/kafka/protocol/schemas/groups.ts';
+import { mostly, operation, versionOf } from '../../scenario.ts';
+import type { GroupState } from './group-members.ts';
 
 const given = fc.record({
   version: versionOf(findCoordinator),

@@ -1,11 +1,11 @@
 /** The members of the one group of a sequence, as its clients know them, and the routes of their requests. */
 import * as fc from 'fast-check';
-import type { ResponseOf } from '../../../../src/kafka/protocol/api.js';
-import * as apis from '../../../../src/kafka/protocol/schemas/groups.js';
-import type { Clients, Pending, Route } from '../../clients.js';
-import { mostly, operation } from '../../scenario.js';
-import { createTopic } from './topics.js';
-import { findConsumerGroup } from './group-situations.js';
+import type { ResponseOf } from '../../../../src/kafka/protocol/api.ts';
+import * as apis from '../../../../src/kafka/protocol/schemas/groups.ts';
+import type { Clients, Pending, Route } from '../../clients.ts';
+import { mostly, operation } from '../../scenario.ts';
+import { createTopic } from './topics.ts';
+import { findConsumerGroup } from './group-situations.ts';
 
 /** Partitions by the name of their topic. */
 export type Partitions = Record<string, readonly number[]>;

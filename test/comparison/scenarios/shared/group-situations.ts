@@ -2,9 +2,9 @@
  * The situations in which a group of the consumer protocol departs from Kafka's. The difference may show only many
  * requests later, so the transcript notes where such a situation begins.
  */
-import type { ResponseOf } from '../../../../src/kafka/protocol/api.js';
-import { consumerGroupDescribe } from '../../../../src/kafka/protocol/schemas/groups.js';
-import type { Clients } from '../../clients.js';
+import type { ResponseOf } from '../../../../src/kafka/protocol/api.ts';
+import { consumerGroupDescribe } from '../../../../src/kafka/protocol/schemas/groups.ts';
+import type { Clients } from '../../clients.ts';
 
 export type Situation = 'no topics' | 'another instance id' | 'return while moving' | 'two generated ids';
 export const SITUATION = 'situation';

@@ -1,18 +1,18 @@
 /** Steps that write, look up and delete messages, for the scenarios about logs. */
 import * as fc from 'fast-check';
-import { NO_UUID } from '../../../../src/kafka/protocol/fields.js';
-import { endOfBatches } from '../../../../src/kafka/protocol/record-batch.js';
-import { describeLogDirs, metadata } from '../../../../src/kafka/protocol/schemas/cluster.js';
+import { NO_UUID } from '../../../../src/kafka/protocol/fields.ts';
+import { endOfBatches } from '../../../../src/kafka/protocol/record-batch.ts';
+import { describeLogDirs, metadata } from '../../../../src/kafka/protocol/schemas/cluster.ts';
 import {
   deleteRecords,
   fetch,
   listOffsets,
   offsetForLeaderEpoch,
-} from '../../../../src/kafka/protocol/schemas/records.js';
-import { BROKER_IDS, type Clients } from '../../clients.js';
-import { mostly, operation, versionOf } from '../../scenario.js';
-import { PAST } from './batches.js';
-import { moveLeader, TIMEOUT_MS, UNKNOWN_ID } from './topics.js';
+} from '../../../../src/kafka/protocol/schemas/records.ts';
+import { BROKER_IDS, type Clients } from '../../clients.ts';
+import { mostly, operation, versionOf } from '../../scenario.ts';
+import { PAST } from './batches.ts';
+import { moveLeader, TIMEOUT_MS, UNKNOWN_ID } from './topics.ts';
 
 export interface Logs {
   readonly ids: Map<string, string>;

@@ -1,13 +1,13 @@
 /** Steps that place topics and coordinators on the broker that will stop, stop it, and restart it. */
 import * as fc from 'fast-check';
-import { NO_UUID } from '../../../../src/kafka/protocol/fields.js';
-import { fetch, listOffsets } from '../../../../src/kafka/protocol/schemas/records.js';
-import { findCoordinator } from '../../../../src/kafka/protocol/schemas/groups.js';
-import { BROKER_IDS, type Clients } from '../../clients.js';
-import { STOPPED_ID } from '../../outages.js';
-import { operation } from '../../scenario.js';
-import type { Place } from './logs.js';
-import { createTopic, finishReassignments, ownPartitions, type OwnPartition } from './topics.js';
+import { NO_UUID } from '../../../../src/kafka/protocol/fields.ts';
+import { fetch, listOffsets } from '../../../../src/kafka/protocol/schemas/records.ts';
+import { findCoordinator } from '../../../../src/kafka/protocol/schemas/groups.ts';
+import { BROKER_IDS, type Clients } from '../../clients.ts';
+import { STOPPED_ID } from '../../outages.ts';
+import { operation } from '../../scenario.ts';
+import type { Place } from './logs.ts';
+import { createTopic, finishReassignments, ownPartitions, type OwnPartition } from './topics.ts';
 
 interface Layout {
   readonly assignment: readonly (readonly number[])[];

@@ -1,18 +1,18 @@
 /** Transactional producers in both protocols, for the scenarios about transactions. */
 import * as fc from 'fast-check';
-import { must } from '../../../../src/base/errors/assert.js';
-import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
-import { initProducerId } from '../../../../src/kafka/protocol/schemas/records.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.ts';
+import { initProducerId } from '../../../../src/kafka/protocol/schemas/records.ts';
 import {
   addOffsetsToTxn,
   addPartitionsToTxn,
   describeTransactions,
   endTxn,
-} from '../../../../src/kafka/protocol/schemas/transactions.js';
-import type { ProducerEpoch } from '../../../../src/metadata/transactions/transaction.js';
-import { BROKER_IDS, type Clients } from '../../clients.js';
-import { mostly, operation, versionOf } from '../../scenario.js';
-import type { OwnPartition } from './topics.js';
+} from '../../../../src/kafka/protocol/schemas/transactions.ts';
+import type { ProducerEpoch } from '../../../../src/metadata/transactions/transaction.ts';
+import { BROKER_IDS, type Clients } from '../../clients.ts';
+import { mostly, operation, versionOf } from '../../scenario.ts';
+import type { OwnPartition } from './topics.ts';
 
 /** Kafka also limits the writes of its coordinator to this time, so it cannot be much shorter. */
 export const SHORT_MS = 500;

@@ -4,11 +4,11 @@ import {
   createTopics,
   electLeaders,
   listPartitionReassignments,
-} from '../../../../src/kafka/protocol/schemas/administration.js';
-import { NO_UUID } from '../../../../src/kafka/protocol/fields.js';
-import { metadata } from '../../../../src/kafka/protocol/schemas/cluster.js';
-import { BROKER_IDS, type Clients } from '../../clients.js';
-import { STOPPED_ID } from '../../outages.js';
+} from '../../../../src/kafka/protocol/schemas/administration.ts';
+import { NO_UUID } from '../../../../src/kafka/protocol/fields.ts';
+import { metadata } from '../../../../src/kafka/protocol/schemas/cluster.ts';
+import { BROKER_IDS, type Clients } from '../../clients.ts';
+import { STOPPED_ID } from '../../outages.ts';
 
 export const TIMEOUT_MS = 30_000;
 /** The id of a topic that never exists. */

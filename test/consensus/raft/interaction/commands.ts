@@ -1,11 +1,11 @@
 /** The commands of the traces, by name. `README.md` of this folder explains them. */
-import { must } from '../../../../src/base/errors/assert.js';
-import type { RaftLimits } from '../../../../src/consensus/raft/limits.js';
-import type { Member, MembershipChange, RaftMessage, TimerName } from '../../../../src/consensus/raft/messages.js';
-import type { EntryRun } from '../../../../src/consensus/raft/entries.js';
-import { lastLogIndex } from '../../../../src/consensus/raft/log.js';
-import { memberOf, nodeOf, storedState, textPayloads, type NodeOptions } from '../support/network.js';
-import { describeLog, describeMessage, describeProgress, describeRole, nameOf } from './describe.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import type { RaftLimits } from '../../../../src/consensus/raft/limits.ts';
+import type { Member, MembershipChange, RaftMessage, TimerName } from '../../../../src/consensus/raft/messages.ts';
+import type { EntryRun } from '../../../../src/consensus/raft/entries.ts';
+import { lastLogIndex } from '../../../../src/consensus/raft/log.ts';
+import { memberOf, nodeOf, storedState, textPayloads, type NodeOptions } from '../support/network.ts';
+import { describeLog, describeMessage, describeProgress, describeRole, nameOf } from './describe.ts';
 import {
   act,
   addToStage,
@@ -18,7 +18,7 @@ import {
   say,
   takeSnapshot,
   type Stage,
-} from './stage.js';
+} from './stage.ts';
 
 type Command = (stage: Stage, words: readonly string[]) => void;
 

@@ -1,17 +1,17 @@
 /** Messages, writes, roles and logs in the notation of the traces. */
-import { must, unreachable } from '../../../../src/base/errors/assert.js';
-import { lastIndexOf, payloadAt, type EntryRun } from '../../../../src/consensus/raft/entries.js';
+import { must, unreachable } from '../../../../src/base/errors/assert.ts';
+import { lastIndexOf, payloadAt, type EntryRun } from '../../../../src/consensus/raft/entries.ts';
 import type {
   Configuration,
   Member,
   RaftMessage,
   Leadership,
   Persist,
-} from '../../../../src/consensus/raft/messages.js';
-import type { Progress } from '../../../../src/consensus/raft/progress.js';
-import type { StoredState } from '../../../../src/consensus/raft/state.js';
-import { sameMember, unpackConfiguration } from '../../../../src/consensus/raft/configuration.js';
-import { payloadText } from '../support/network.js';
+} from '../../../../src/consensus/raft/messages.ts';
+import type { Progress } from '../../../../src/consensus/raft/progress.ts';
+import type { StoredState } from '../../../../src/consensus/raft/state.ts';
+import { sameMember, unpackConfiguration } from '../../../../src/consensus/raft/configuration.ts';
+import { payloadText } from '../support/network.ts';
 
 /** `3`, and `3b` for the second incarnation. */
 export function nameOf({ id, incarnation }: Member): string {

@@ -5,10 +5,10 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { repositoryRoot } from '../../../support/project/repository.js';
-import { performCommand } from './commands.js';
-import { createStage } from './stage.js';
-import { retrace, titleOf } from './trace.js';
+import { repositoryRoot } from '../../../support/project/repository.ts';
+import { performCommand } from './commands.ts';
+import { createStage } from './stage.ts';
+import { retrace, titleOf } from './trace.ts';
 
 const test = suite('interaction');
 

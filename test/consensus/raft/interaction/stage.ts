@@ -3,8 +3,8 @@
  * restores snapshots. Events are recorded as lines. Unlike in the rest of the test network, a turn can stop at its
  * write.
  */
-import { must } from '../../../../src/base/errors/assert.js';
-import type { EntryRun } from '../../../../src/consensus/raft/entries.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import type { EntryRun } from '../../../../src/consensus/raft/entries.ts';
 import type {
   Configuration,
   Input,
@@ -14,8 +14,8 @@ import type {
   Persist,
   SnapshotRead,
   SnapshotWrite,
-} from '../../../../src/consensus/raft/messages.js';
-import { performTurn, type TurnEffect } from '../../../../src/consensus/raft/turn.js';
+} from '../../../../src/consensus/raft/messages.ts';
+import { performTurn, type TurnEffect } from '../../../../src/consensus/raft/turn.ts';
 import {
   addNode,
   createNetwork,
@@ -26,7 +26,7 @@ import {
   type Network,
   type NodeOptions,
   type TestNode,
-} from '../support/network.js';
+} from '../support/network.ts';
 import {
   describeConfiguration,
   describeEntries,
@@ -35,7 +35,7 @@ import {
   describeRole,
   describeWrite,
   nameOf,
-} from './describe.js';
+} from './describe.ts';
 
 interface Content {
   readonly index: number;

@@ -1,7 +1,7 @@
 /** MIT 6.5840, part 3B: the log. One test for each of the lab's, with its name. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { lastLogIndex } from '../../../../src/consensus/raft/log.js';
+import { lastLogIndex } from '../../../../src/consensus/raft/log.ts';
 import {
   appliedCommands,
   awaitAgreement,
@@ -11,7 +11,7 @@ import {
   next,
   one,
   others,
-} from './agreement.js';
+} from './agreement.ts';
 import {
   connect,
   createCluster,
@@ -22,7 +22,7 @@ import {
   start,
   stateOf,
   type Cluster,
-} from './cluster.js';
+} from './cluster.ts';
 
 const test = suite('MIT 6.5840 3B');
 

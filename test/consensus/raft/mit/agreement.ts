@@ -2,10 +2,10 @@
  * The checks that the tests of the MIT 6.5840 lab make on a cluster: the leader, how many servers have applied an
  * entry, and whether they agree on a command.
  */
-import { assert, must } from '../../../../src/base/errors/assert.js';
-import { schedule } from '../../../../src/simulation/event-queue.js';
-import { nodeOf } from '../support/network.js';
-import { elapse, elapseUntil, idsOf, isUp, serverOf, start, stateOf, type Cluster } from './cluster.js';
+import { assert, must } from '../../../../src/base/errors/assert.ts';
+import { schedule } from '../../../../src/simulation/event-queue.ts';
+import { nodeOf } from '../support/network.ts';
+import { elapse, elapseUntil, idsOf, isUp, serverOf, start, stateOf, type Cluster } from './cluster.ts';
 
 const AGREEMENT_MS = 10_000;
 const ONE_ATTEMPT_MS = 2_000;

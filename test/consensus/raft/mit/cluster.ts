@@ -4,28 +4,28 @@
  * second takes only as long as its events. All along it checks that any two servers apply the same entry at each index,
  * in order, and that each term has one leader.
  */
-import { assert, must } from '../../../../src/base/errors/assert.js';
+import { assert, must } from '../../../../src/base/errors/assert.ts';
 import {
   createRandom,
   drawChance,
   drawFraction,
   drawInteger,
   type Random,
-} from '../../../../src/base/random/random.js';
-import { payloadBytes } from '../../../../src/consensus/raft/entries.js';
-import type { RaftState } from '../../../../src/consensus/raft/state.js';
-import type { RaftLimits } from '../../../../src/consensus/raft/limits.js';
-import { firstLogIndex, lastLogIndex, termAt } from '../../../../src/consensus/raft/log.js';
+} from '../../../../src/base/random/random.ts';
+import { payloadBytes } from '../../../../src/consensus/raft/entries.ts';
+import type { RaftState } from '../../../../src/consensus/raft/state.ts';
+import type { RaftLimits } from '../../../../src/consensus/raft/limits.ts';
+import { firstLogIndex, lastLogIndex, termAt } from '../../../../src/consensus/raft/log.ts';
 import type {
   Input,
   RaftMessage,
   SnapshotRead,
   SnapshotWrite,
   TimerCommand,
-} from '../../../../src/consensus/raft/messages.js';
-import { Quiescence } from '../../../../src/consensus/raft/quiescence.js';
-import type { TurnEffect } from '../../../../src/consensus/raft/turn.js';
-import { createEventQueue, happenNext, schedule, type EventQueue } from '../../../../src/simulation/event-queue.js';
+} from '../../../../src/consensus/raft/messages.ts';
+import { Quiescence } from '../../../../src/consensus/raft/quiescence.ts';
+import type { TurnEffect } from '../../../../src/consensus/raft/turn.ts';
+import { createEventQueue, happenNext, schedule, type EventQueue } from '../../../../src/simulation/event-queue.ts';
 import {
   addNode,
   configurationOf,
@@ -37,7 +37,7 @@ import {
   turn,
   writeContent,
   type Network,
-} from '../support/network.js';
+} from '../support/network.ts';
 import {
   crashFiles,
   createServer,
@@ -47,7 +47,7 @@ import {
   storageOf,
   writeSnapshot,
   type Server,
-} from './server.js';
+} from './server.ts';
 
 export interface Cluster {
   readonly network: Network;

@@ -1,9 +1,9 @@
 /** MIT 6.5840, part 3A: elections. One test for each of the lab's, with its name. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { drawInteger } from '../../../../src/base/random/random.js';
-import { checkNoLeader, checkOneLeader, checkTerms, next } from './agreement.js';
-import { connect, createCluster, disconnect, elapse, ELECTION_MS } from './cluster.js';
+import { drawInteger } from '../../../../src/base/random/random.ts';
+import { checkNoLeader, checkOneLeader, checkTerms, next } from './agreement.ts';
+import { connect, createCluster, disconnect, elapse, ELECTION_MS } from './cluster.ts';
 
 const test = suite('MIT 6.5840 3A');
 

@@ -1,9 +1,9 @@
 /** MIT 6.5840, part 3C: crashes, and networks at their worst. One test for each of the lab's, with its name. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { drawChance, drawInteger } from '../../../../src/base/random/random.js';
-import { schedule } from '../../../../src/simulation/event-queue.js';
-import { appliedAt, appliedCommands, awaitAgreement, beginAgreement, checkOneLeader, next, one } from './agreement.js';
+import { drawChance, drawInteger } from '../../../../src/base/random/random.ts';
+import { schedule } from '../../../../src/simulation/event-queue.ts';
+import { appliedAt, appliedCommands, awaitAgreement, beginAgreement, checkOneLeader, next, one } from './agreement.ts';
 import {
   connect,
   crashServer,
@@ -19,7 +19,7 @@ import {
   startServer,
   stateOf,
   type Cluster,
-} from './cluster.js';
+} from './cluster.ts';
 
 const test = suite('MIT 6.5840 3C');
 

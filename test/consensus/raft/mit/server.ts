@@ -2,22 +2,22 @@
  * One server. Its log and snapshots survive a crash: the disk keeps everything that was synced, and any part of the
  * rest. The entries that it applies must be the same as on other servers at each index, and in order.
  */
-import { assert, must } from '../../../../src/base/errors/assert.js';
-import type { Random } from '../../../../src/base/random/random.js';
-import { payloadAt, type EntryRun } from '../../../../src/consensus/raft/entries.js';
-import type { Configuration, SnapshotDescription, TimerName } from '../../../../src/consensus/raft/messages.js';
-import type { Quiescence } from '../../../../src/consensus/raft/quiescence.js';
-import type { StoredState } from '../../../../src/consensus/raft/state.js';
-import { FaultyDisk } from '../../../../src/simulation/disk/faulty-disk.js';
-import { drawSurvival } from '../../../../src/simulation/disk/survival.js';
-import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../../../src/consensus/storage/log-files.js';
+import { assert, must } from '../../../../src/base/errors/assert.ts';
+import type { Random } from '../../../../src/base/random/random.ts';
+import { payloadAt, type EntryRun } from '../../../../src/consensus/raft/entries.ts';
+import type { Configuration, SnapshotDescription, TimerName } from '../../../../src/consensus/raft/messages.ts';
+import type { Quiescence } from '../../../../src/consensus/raft/quiescence.ts';
+import type { StoredState } from '../../../../src/consensus/raft/state.ts';
+import { FaultyDisk } from '../../../../src/simulation/disk/faulty-disk.ts';
+import { drawSurvival } from '../../../../src/simulation/disk/survival.ts';
+import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../../../src/consensus/storage/log-files.ts';
 import {
   createSnapshotWriter,
   newestSnapshot,
   readSnapshotContent,
-} from '../../../../src/consensus/storage/snapshot-files.js';
-import type { LogStorage } from '../../../../src/consensus/storage/storage.js';
-import { memberOf, payloadText } from '../support/network.js';
+} from '../../../../src/consensus/storage/snapshot-files.ts';
+import type { LogStorage } from '../../../../src/consensus/storage/storage.ts';
+import { memberOf, payloadText } from '../support/network.ts';
 
 export interface Server {
   readonly id: number;

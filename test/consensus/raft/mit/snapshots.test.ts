@@ -1,9 +1,9 @@
 /** MIT 6.5840, part 3D: snapshots. One test for each of the lab's, with its name. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { drawInteger } from '../../../../src/base/random/random.js';
-import { payloadBytes } from '../../../../src/consensus/raft/entries.js';
-import { appliedCommands, checkOneLeader, next, one } from './agreement.js';
+import { drawInteger } from '../../../../src/base/random/random.ts';
+import { payloadBytes } from '../../../../src/consensus/raft/entries.ts';
+import { appliedCommands, checkOneLeader, next, one } from './agreement.ts';
 import {
   connect,
   crashServer,
@@ -15,7 +15,7 @@ import {
   startServer,
   stateOf,
   type Cluster,
-} from './cluster.js';
+} from './cluster.ts';
 
 const test = suite('MIT 6.5840 3D');
 

@@ -1,10 +1,10 @@
 /** The paper's sentences on members, snapshots and clients, one test each (sections 6, 7, 8). */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { lastLogIndex } from '../../../../src/consensus/raft/log.js';
-import { raftStatus } from '../../../../src/consensus/raft/status.js';
-import { addBlank, change, configurationAt, led } from '../support/membership.js';
-import { append, runOf, voteRequest } from '../support/messages.js';
+import { lastLogIndex } from '../../../../src/consensus/raft/log.ts';
+import { raftStatus } from '../../../../src/consensus/raft/status.ts';
+import { addBlank, change, configurationAt, led } from '../support/membership.ts';
+import { append, runOf, voteRequest } from '../support/messages.ts';
 import {
   appliedTexts,
   createNetwork,
@@ -22,8 +22,8 @@ import {
   settle,
   stateOf,
   turn,
-} from '../support/network.js';
-import { chunk, heartbeats, limits, restored, withLaggard } from '../support/snapshots.js';
+} from '../support/network.ts';
+import { chunk, heartbeats, limits, restored, withLaggard } from '../support/snapshots.ts';
 
 const test = suite('Raft paper: members, snapshots, clients');
 

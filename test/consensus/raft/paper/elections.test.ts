@@ -1,10 +1,10 @@
 /** The paper's sentences on terms and elections, one test each (sections 5.1, 5.2). */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createRandom } from '../../../../src/base/random/random.js';
-import type { RaftMessage } from '../../../../src/consensus/raft/messages.js';
-import { timerDelayMs } from '../../../../src/consensus/raft/timers.js';
-import { answerTo, append, heartbeat, runOf, voteRequest } from '../support/messages.js';
+import { createRandom } from '../../../../src/base/random/random.ts';
+import type { RaftMessage } from '../../../../src/consensus/raft/messages.ts';
+import { timerDelayMs } from '../../../../src/consensus/raft/timers.ts';
+import { answerTo, append, heartbeat, runOf, voteRequest } from '../support/messages.ts';
 import {
   createNetwork,
   deliver,
@@ -19,7 +19,7 @@ import {
   settle,
   stateOf,
   type Network,
-} from '../support/network.js';
+} from '../support/network.ts';
 
 const test = suite('Raft paper: terms and elections');
 

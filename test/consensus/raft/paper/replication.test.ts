@@ -1,10 +1,10 @@
 /** The paper's sentences on the log, one test each (section 5.3). */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createRandom, drawInteger } from '../../../../src/base/random/random.js';
-import { lastLogIndex, sliceLog, termAt } from '../../../../src/consensus/raft/log.js';
-import { payloadAt } from '../../../../src/consensus/raft/entries.js';
-import { answerToAppend, append, appendsTo, heartbeat, runOf } from '../support/messages.js';
+import { createRandom, drawInteger } from '../../../../src/base/random/random.ts';
+import { lastLogIndex, sliceLog, termAt } from '../../../../src/consensus/raft/log.ts';
+import { payloadAt } from '../../../../src/consensus/raft/entries.ts';
+import { answerToAppend, append, appendsTo, heartbeat, runOf } from '../support/messages.ts';
 import {
   addNode,
   appliedTexts,
@@ -25,7 +25,7 @@ import {
   stateOf,
   storedState,
   type Network,
-} from '../support/network.js';
+} from '../support/network.ts';
 
 const test = suite('Raft paper: log replication');
 

@@ -1,7 +1,7 @@
 /** The paper's sentences on safety and on crashes, one test each (sections 5.4, 5.5). */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { answerTo, answerToAppend, append, runOf, voteRequest } from '../support/messages.js';
+import { answerTo, answerToAppend, append, runOf, voteRequest } from '../support/messages.ts';
 import {
   addNode,
   appliedTexts,
@@ -22,7 +22,7 @@ import {
   stateOf,
   storedState,
   type Network,
-} from '../support/network.js';
+} from '../support/network.ts';
 
 const test = suite('Raft paper: safety and crashes');
 

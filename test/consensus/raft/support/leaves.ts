@@ -1,5 +1,5 @@
 /** Takes plain data apart, so that a test can change each of its leaves in turn. */
-import { memberOf } from './network.js';
+import { memberOf } from './network.ts';
 
 export type Path = readonly string[];
 

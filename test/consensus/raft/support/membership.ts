@@ -1,6 +1,6 @@
 /** Membership changes on a test network. */
-import type { Configuration, MembershipChange } from '../../../../src/consensus/raft/messages.js';
-import { raftStatus } from '../../../../src/consensus/raft/status.js';
+import type { Configuration, MembershipChange } from '../../../../src/consensus/raft/messages.ts';
+import { raftStatus } from '../../../../src/consensus/raft/status.ts';
 import {
   addNode,
   createNetwork,
@@ -12,7 +12,7 @@ import {
   storedState,
   turn,
   type Network,
-} from './network.js';
+} from './network.ts';
 
 let lastRequest = 0;
 

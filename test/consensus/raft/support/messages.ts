@@ -1,8 +1,8 @@
 /** Messages that tests send directly, by default in term 1 and to node 3, and the answers of a node. */
-import { must } from '../../../../src/base/errors/assert.js';
-import type { EntryRun } from '../../../../src/consensus/raft/entries.js';
-import type { AppendEntries, AppendResponse, Heartbeat, VoteRequest } from '../../../../src/consensus/raft/messages.js';
-import { deliver, memberOf, textPayloads, type Network } from './network.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import type { EntryRun } from '../../../../src/consensus/raft/entries.ts';
+import type { AppendEntries, AppendResponse, Heartbeat, VoteRequest } from '../../../../src/consensus/raft/messages.ts';
+import { deliver, memberOf, textPayloads, type Network } from './network.ts';
 
 export function voteRequest(from: number, to: number, overrides: Partial<VoteRequest> = {}): VoteRequest {
   return {

@@ -2,7 +2,7 @@
  * A few cores whose messages the test delivers one by one, in order, without clock or randomness. A node's storage
  * keeps everything that was persisted, so that it can restart. Data that an unfinished turn had not persisted are lost.
  */
-import { must, unreachable } from '../../../../src/base/errors/assert.js';
+import { must, unreachable } from '../../../../src/base/errors/assert.ts';
 import {
   EntryKind,
   lastIndexOf,
@@ -11,9 +11,9 @@ import {
   sliceRun,
   type EntryRun,
   type PackedPayloads,
-} from '../../../../src/consensus/raft/entries.js';
-import { createRaft, type RaftState, type StoredState } from '../../../../src/consensus/raft/state.js';
-import { defaultRaftLimits, type RaftLimits } from '../../../../src/consensus/raft/limits.js';
+} from '../../../../src/consensus/raft/entries.ts';
+import { createRaft, type RaftState, type StoredState } from '../../../../src/consensus/raft/state.ts';
+import { defaultRaftLimits, type RaftLimits } from '../../../../src/consensus/raft/limits.ts';
 import type {
   Configuration,
   Input,
@@ -26,8 +26,8 @@ import type {
   RequestResponse,
   SnapshotRead,
   SnapshotWrite,
-} from '../../../../src/consensus/raft/messages.js';
-import { performTurn, type TurnEffect } from '../../../../src/consensus/raft/turn.js';
+} from '../../../../src/consensus/raft/messages.ts';
+import { performTurn, type TurnEffect } from '../../../../src/consensus/raft/turn.ts';
 
 export interface TestNode {
   readonly member: Member;

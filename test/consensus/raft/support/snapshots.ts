@@ -1,6 +1,6 @@
 /** Snapshot transfers on a test network: ten bytes in chunks of four. */
-import { assert, must } from '../../../../src/base/errors/assert.js';
-import type { InstallSnapshot, RaftMessage } from '../../../../src/consensus/raft/messages.js';
+import { assert, must } from '../../../../src/base/errors/assert.ts';
+import type { InstallSnapshot, RaftMessage } from '../../../../src/consensus/raft/messages.ts';
 import {
   configurationOf,
   createNetwork,
@@ -13,7 +13,7 @@ import {
   settle,
   turn,
   type Network,
-} from './network.js';
+} from './network.ts';
 
 const SNAPSHOT_BYTES = 10;
 export const limits = { trailingEntries: 0, maxRetainedBytes: 0, snapshotChunkBytes: 4 };

@@ -2,11 +2,11 @@
  * A hand-written deep copy of the state, since structuredClone takes a hundred times as long, and a canonical form for
  * hashing, in which states that behave alike are equal. A test over every field proves both complete.
  */
-import { must } from '../../../../src/base/errors/assert.js';
-import { payloadAt, type EntryRun } from '../../../../src/consensus/raft/entries.js';
-import type { Member } from '../../../../src/consensus/raft/messages.js';
-import type { Progress } from '../../../../src/consensus/raft/progress.js';
-import type { Outputs, RaftState } from '../../../../src/consensus/raft/state.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { payloadAt, type EntryRun } from '../../../../src/consensus/raft/entries.ts';
+import type { Member } from '../../../../src/consensus/raft/messages.ts';
+import type { Progress } from '../../../../src/consensus/raft/progress.ts';
+import type { Outputs, RaftState } from '../../../../src/consensus/raft/state.ts';
 
 /** Shares members, messages, runs and descriptions, which are never changed in place. */
 export function copyState(state: RaftState): RaftState {

@@ -1,8 +1,8 @@
 /** Kills the leader of a few cores, and runs their election on a virtual clock, with real timer ranges and delays. */
-import type { Input } from '../../../../src/consensus/raft/messages.js';
-import { timerDelayMs } from '../../../../src/consensus/raft/timers.js';
-import { createRandom } from '../../../../src/base/random/random.js';
-import { createNetwork, elect, isolate, memberOf, propose, settle, stateOf, turn } from './network.js';
+import type { Input } from '../../../../src/consensus/raft/messages.ts';
+import { timerDelayMs } from '../../../../src/consensus/raft/timers.ts';
+import { createRandom } from '../../../../src/base/random/random.ts';
+import { createNetwork, elect, isolate, memberOf, propose, settle, stateOf, turn } from './network.ts';
 
 export interface Failover {
   readonly nodes: number;

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite, type Test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterError } from '../../../../src/base/errors/errors.js';
-import { lockFolder } from '../../../../src/consensus/storage/folder-lock.js';
+import { ClusterError } from '../../../../src/base/errors/errors.ts';
+import { lockFolder } from '../../../../src/consensus/storage/folder-lock.ts';
 
 export const onLinux = fs.existsSync('/proc/self/stat');
 

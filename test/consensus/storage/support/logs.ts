@@ -1,8 +1,8 @@
 /** Logs in files for tests: sample entries to write, and a readable form to compare the recovered ones. */
-import { lastIndexOf, packPayloads, payloadAt, type EntryRun } from '../../../../src/consensus/raft/entries.js';
-import type { SnapshotDescription, Persist } from '../../../../src/consensus/raft/messages.js';
-import type { StoredState } from '../../../../src/consensus/raft/state.js';
-import type { StorageIdentity } from '../../../../src/consensus/storage/storage.js';
+import { lastIndexOf, packPayloads, payloadAt, type EntryRun } from '../../../../src/consensus/raft/entries.ts';
+import type { SnapshotDescription, Persist } from '../../../../src/consensus/raft/messages.ts';
+import type { StoredState } from '../../../../src/consensus/raft/state.ts';
+import type { StorageIdentity } from '../../../../src/consensus/storage/storage.ts';
 
 export const identity: StorageIdentity = { clusterId: 'cluster-a', member: { id: 1, incarnation: 'incarnation-1' } };
 

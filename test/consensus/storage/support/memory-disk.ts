@@ -1,6 +1,6 @@
 /** A disk whose files are arrays that a test may read and damage. It never loses data by itself. */
-import { ClusterError } from '../../../../src/base/errors/errors.js';
-import type { Disk, DiskFile } from '../../../../src/consensus/storage/disk.js';
+import { ClusterError } from '../../../../src/base/errors/errors.ts';
+import type { Disk, DiskFile } from '../../../../src/consensus/storage/disk.ts';
 
 export interface MemoryDisk extends Disk {
   /** By path. */

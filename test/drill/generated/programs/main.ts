@@ -2,9 +2,9 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Partitioners } from 'kafkajs';
-import { pause } from '../../../support/runtime/pause.js';
-import { GROUP, ORDERS, type ProgramPlan } from './plan.js';
-import { connect, startService } from './service.js';
+import { pause } from '../../../support/runtime/pause.ts';
+import { GROUP, ORDERS, type ProgramPlan } from './plan.ts';
+import { connect, startService } from './service.ts';
 
 export interface State {
   readonly results: readonly string[];

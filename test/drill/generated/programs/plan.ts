@@ -1,6 +1,6 @@
 /** What a seed generates for `conclave drill`: a service and its test, which are programs that print what they do. */
-import { createRandom, drawChance, drawInteger } from '../../../../src/base/random/random.js';
-import { pick } from '../plan.js';
+import { createRandom, drawChance, drawInteger } from '../../../../src/base/random/random.ts';
+import { pick } from '../plan.ts';
 
 export type ProgramPlan = ReturnType<typeof programPlanOf>;
 

@@ -1,8 +1,8 @@
 /** The service of a plan, on kafkajs. It saves one result for each order, and prints if its worker dies. */
 import { appendFileSync } from 'node:fs';
 import { Kafka, logLevel, Partitioners, type EachBatchPayload, type KafkaMessage } from 'kafkajs';
-import { pause } from '../../../support/runtime/pause.js';
-import { CLIENT, GROUP, type ProgramPlan } from './plan.js';
+import { pause } from '../../../support/runtime/pause.ts';
+import { CLIENT, GROUP, type ProgramPlan } from './plan.ts';
 
 const PAUSE_MS = 100;
 

@@ -1,9 +1,9 @@
 /** Kafka does not find an appended element in a list if it has a blank, and then refuses the list. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
-import { incrementalAlterConfigs } from '../../../../src/kafka/protocol/schemas/administration.js';
-import { BrokerNetwork } from '../broker-network.js';
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.ts';
+import { incrementalAlterConfigs } from '../../../../src/kafka/protocol/schemas/administration.ts';
+import { BrokerNetwork } from '../broker-network.ts';
 
 test('only a strict broker refuses a cleanup policy that is appended again with a blank', () => {
   for (const [strict, value, expected] of [

@@ -1,15 +1,15 @@
 /** What a broker says about topics: in pieces, in old versions, and when it refuses a change. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ResponseOf } from '../../../../src/kafka/protocol/api.js';
+import type { ResponseOf } from '../../../../src/kafka/protocol/api.ts';
 import {
   alterPartitionReassignments,
   incrementalAlterConfigs,
-} from '../../../../src/kafka/protocol/schemas/administration.js';
-import { describeTopicPartitions, metadata } from '../../../../src/kafka/protocol/schemas/cluster.js';
-import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
-import { NO_UUID } from '../../../../src/kafka/protocol/fields.js';
-import { BrokerNetwork } from '../broker-network.js';
+} from '../../../../src/kafka/protocol/schemas/administration.ts';
+import { describeTopicPartitions, metadata } from '../../../../src/kafka/protocol/schemas/cluster.ts';
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.ts';
+import { NO_UUID } from '../../../../src/kafka/protocol/fields.ts';
+import { BrokerNetwork } from '../broker-network.ts';
 
 const test = suite('responses about topics');
 

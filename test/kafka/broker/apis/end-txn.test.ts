@@ -1,10 +1,10 @@
 /** When EndTxn responds: once the outcome is decided, and the partitions that can take their marker have it. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readTransactions } from '../../../../src/kafka/broker/apis/shared/transactions.js';
-import type { Cluster } from '../../../../src/index.js';
-import { withCluster } from '../../../support/clusters.js';
-import { within } from '../../../support/runtime/pause.js';
+import { readTransactions } from '../../../../src/kafka/broker/apis/shared/transactions.ts';
+import type { Cluster } from '../../../../src/index.ts';
+import { withCluster } from '../../../support/clusters.ts';
+import { within } from '../../../support/runtime/pause.ts';
 import {
   ask,
   batchOf,
@@ -13,8 +13,8 @@ import {
   initProducerId,
   NO_UUID,
   produce,
-} from '../../../support/kafka/kafka-client.js';
-import { BrokerNetwork } from '../broker-network.js';
+} from '../../../support/kafka/kafka-client.ts';
+import { BrokerNetwork } from '../broker-network.ts';
 
 const WAIT = { timeoutMs: 30_000 };
 /** Shorter than the sessions of the brokers, so that a paused one is still in sync. */

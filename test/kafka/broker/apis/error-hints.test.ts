@@ -1,11 +1,11 @@
 /** A response has exactly Kafka's error message. Its hint goes to the log and to the client's errors. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { refuseSettings } from '../../../../src/kafka/broker/apis/shared/setting-checks.js';
-import { Access } from '../../../../src/kafka/broker/security/access.js';
-import { findErrors } from '../../../../src/kafka/broker/clients/response-errors.js';
-import { createTopics } from '../../../../src/kafka/protocol/schemas/administration.js';
-import { BrokerNetwork } from '../broker-network.js';
+import { refuseSettings } from '../../../../src/kafka/broker/apis/shared/setting-checks.ts';
+import { Access } from '../../../../src/kafka/broker/security/access.ts';
+import { findErrors } from '../../../../src/kafka/broker/clients/response-errors.ts';
+import { createTopics } from '../../../../src/kafka/protocol/schemas/administration.ts';
+import { BrokerNetwork } from '../broker-network.ts';
 
 const MESSAGE = 'Invalid value week for configuration retention.ms: Not a number of type LONG';
 

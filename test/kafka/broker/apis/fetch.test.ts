@@ -1,17 +1,17 @@
 /** What the comparison cannot see of Fetch: the cost and the bounds of sessions, faults, and brokers without strict. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import { FetchSessions, wantedIn } from '../../../../src/kafka/broker/fetch-sessions.js';
-import type { RequestOf, ResponseOf } from '../../../../src/kafka/protocol/api.js';
-import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
-import { NO_UUID } from '../../../../src/kafka/protocol/fields.js';
-import { readRequest, writeRequest } from '../../../../src/kafka/protocol/frames.js';
-import { batchOf } from '../../../../src/kafka/protocol/records.js';
-import { fetch } from '../../../../src/kafka/protocol/schemas/records.js';
-import { APIS } from '../../../../src/kafka/broker/apis/handlers.js';
-import { BrokerNetwork } from '../broker-network.js';
-import { createDisturbing } from '../disturbing.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { FetchSessions, wantedIn } from '../../../../src/kafka/broker/fetch-sessions.ts';
+import type { RequestOf, ResponseOf } from '../../../../src/kafka/protocol/api.ts';
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.ts';
+import { NO_UUID } from '../../../../src/kafka/protocol/fields.ts';
+import { readRequest, writeRequest } from '../../../../src/kafka/protocol/frames.ts';
+import { batchOf } from '../../../../src/kafka/protocol/records.ts';
+import { fetch } from '../../../../src/kafka/protocol/schemas/records.ts';
+import { APIS } from '../../../../src/kafka/broker/apis/handlers.ts';
+import { BrokerNetwork } from '../broker-network.ts';
+import { createDisturbing } from '../disturbing.ts';
 
 const test = suite('fetch');
 const TOPICS = ['a', 'b', 'c'];

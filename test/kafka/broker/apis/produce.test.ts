@@ -1,14 +1,14 @@
 /** What a broker does with batches that Apache Kafka refuses or changes. The comparison covers strict brokers. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
-import { NO_UUID } from '../../../../src/kafka/protocol/fields.js';
-import { readHeader } from '../../../../src/kafka/protocol/record-batch.js';
-import { produce } from '../../../../src/kafka/protocol/schemas/records.js';
-import { readStoredRecords } from '../../../../src/kafka/protocol/stored-records.js';
-import { encode, PAST, type GivenBatch } from '../../../comparison/scenarios/shared/batches.js';
-import { BrokerNetwork } from '../broker-network.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.ts';
+import { NO_UUID } from '../../../../src/kafka/protocol/fields.ts';
+import { readHeader } from '../../../../src/kafka/protocol/record-batch.ts';
+import { produce } from '../../../../src/kafka/protocol/schemas/records.ts';
+import { readStoredRecords } from '../../../../src/kafka/protocol/stored-records.ts';
+import { encode, PAST, type GivenBatch } from '../../../comparison/scenarios/shared/batches.ts';
+import { BrokerNetwork } from '../broker-network.ts';
 
 const test = suite('produce');
 const GZIP = 1;

@@ -1,9 +1,9 @@
 /** The addresses for which a strict broker takes a quota. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
-import { alterClientQuotas } from '../../../../src/kafka/protocol/schemas/quotas.js';
-import { BrokerNetwork } from '../broker-network.js';
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.ts';
+import { alterClientQuotas } from '../../../../src/kafka/protocol/schemas/quotas.ts';
+import { BrokerNetwork } from '../broker-network.ts';
 
 const test = suite('quotas of addresses');
 

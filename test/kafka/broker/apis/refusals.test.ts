@@ -1,38 +1,38 @@
 /** How every API is refused, by a fault or by ACLs that allow a client nothing, some things, or everything. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import { APIS } from '../../../../src/kafka/broker/apis/handlers.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { APIS } from '../../../../src/kafka/broker/apis/handlers.ts';
 import {
   Operation,
   PatternType,
   Permission,
   ResourceType,
-} from '../../../../src/kafka/broker/security/access-rules.js';
-import { ByteReader } from '../../../../src/kafka/protocol/bytes.js';
-import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
-import { NO_UUID } from '../../../../src/kafka/protocol/fields.js';
-import { readResponse, writeResponse } from '../../../../src/kafka/protocol/frames.js';
-import { makeBatch } from '../../../../src/kafka/protocol/records.js';
-import { saslAuthenticate, saslHandshake } from '../../../../src/kafka/protocol/schemas/authentication.js';
+} from '../../../../src/kafka/broker/security/access-rules.ts';
+import { ByteReader } from '../../../../src/kafka/protocol/bytes.ts';
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.ts';
+import { NO_UUID } from '../../../../src/kafka/protocol/fields.ts';
+import { readResponse, writeResponse } from '../../../../src/kafka/protocol/frames.ts';
+import { makeBatch } from '../../../../src/kafka/protocol/records.ts';
+import { saslAuthenticate, saslHandshake } from '../../../../src/kafka/protocol/schemas/authentication.ts';
 import {
   apiVersions,
   describeCluster,
   describeTopicPartitions,
   metadata,
-} from '../../../../src/kafka/protocol/schemas/cluster.js';
-import { listGroups } from '../../../../src/kafka/protocol/schemas/groups.js';
+} from '../../../../src/kafka/protocol/schemas/cluster.ts';
+import { listGroups } from '../../../../src/kafka/protocol/schemas/groups.ts';
 import {
   describeDelegationToken,
   expireDelegationToken,
   renewDelegationToken,
-} from '../../../../src/kafka/protocol/schemas/operators.js';
-import { fetch, produce } from '../../../../src/kafka/protocol/schemas/records.js';
-import { createAcls, deleteAcls, describeAcls } from '../../../../src/kafka/protocol/schemas/security.js';
-import { listTransactions } from '../../../../src/kafka/protocol/schemas/transactions.js';
-import { readRecorded } from '../../protocol/recorded.js';
-import { BrokerNetwork } from '../broker-network.js';
-import { createDisturbing } from '../disturbing.js';
+} from '../../../../src/kafka/protocol/schemas/operators.ts';
+import { fetch, produce } from '../../../../src/kafka/protocol/schemas/records.ts';
+import { createAcls, deleteAcls, describeAcls } from '../../../../src/kafka/protocol/schemas/security.ts';
+import { listTransactions } from '../../../../src/kafka/protocol/schemas/transactions.ts';
+import { readRecorded } from '../../protocol/recorded.ts';
+import { BrokerNetwork } from '../broker-network.ts';
+import { createDisturbing } from '../disturbing.ts';
 
 const test = suite('refusals');
 

@@ -1,27 +1,27 @@
 /** What a broker does with small requests that ask for much, and with negative committed offsets. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import { mapConcurrently } from '../../../../src/kafka/broker/apis/shared/map-concurrently.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { mapConcurrently } from '../../../../src/kafka/broker/apis/shared/map-concurrently.ts';
 import {
   MAX_CLUSTER_PARTITIONS,
   MAX_REQUEST_PARTITIONS,
   PartitionReservation,
-} from '../../../../src/kafka/broker/apis/shared/partition-limits.js';
-import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
-import { NO_UUID } from '../../../../src/kafka/protocol/fields.js';
+} from '../../../../src/kafka/broker/apis/shared/partition-limits.ts';
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.ts';
+import { NO_UUID } from '../../../../src/kafka/protocol/fields.ts';
 import {
   createPartitions,
   createTopics,
   describeConfigs,
-} from '../../../../src/kafka/protocol/schemas/administration.js';
-import { metadata } from '../../../../src/kafka/protocol/schemas/cluster.js';
-import { describeGroups, offsetCommit, offsetFetch } from '../../../../src/kafka/protocol/schemas/groups.js';
-import { initProducerId } from '../../../../src/kafka/protocol/schemas/records.js';
-import { endTxn, txnOffsetCommit } from '../../../../src/kafka/protocol/schemas/transactions.js';
-import { withCluster } from '../../../support/clusters.js';
-import { ask } from '../../../support/kafka/kafka-client.js';
-import { BrokerNetwork } from '../broker-network.js';
+} from '../../../../src/kafka/protocol/schemas/administration.ts';
+import { metadata } from '../../../../src/kafka/protocol/schemas/cluster.ts';
+import { describeGroups, offsetCommit, offsetFetch } from '../../../../src/kafka/protocol/schemas/groups.ts';
+import { initProducerId } from '../../../../src/kafka/protocol/schemas/records.ts';
+import { endTxn, txnOffsetCommit } from '../../../../src/kafka/protocol/schemas/transactions.ts';
+import { withCluster } from '../../../support/clusters.ts';
+import { ask } from '../../../support/kafka/kafka-client.ts';
+import { BrokerNetwork } from '../broker-network.ts';
 
 const test = suite('requests that ask for much');
 

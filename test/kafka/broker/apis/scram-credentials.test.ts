@@ -2,16 +2,16 @@
 import { pbkdf2Sync } from 'node:crypto';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import { SASL_MECHANISMS, SaslUsers } from '../../../../src/kafka/broker/security/sasl-users.js';
-import { findScramKeys } from '../../../../src/kafka/broker/security/scram-credentials.js';
-import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { SASL_MECHANISMS, SaslUsers } from '../../../../src/kafka/broker/security/sasl-users.ts';
+import { findScramKeys } from '../../../../src/kafka/broker/security/scram-credentials.ts';
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.ts';
 import {
   alterUserScramCredentials,
   describeUserScramCredentials,
-} from '../../../../src/kafka/protocol/schemas/security.js';
-import { scramKeys } from '../../../../src/kafka/protocol/scram-proof.js';
-import { BrokerNetwork } from '../broker-network.js';
+} from '../../../../src/kafka/protocol/schemas/security.ts';
+import { scramKeys } from '../../../../src/kafka/protocol/scram-proof.ts';
+import { BrokerNetwork } from '../broker-network.ts';
 
 const test = suite('users that tools create');
 

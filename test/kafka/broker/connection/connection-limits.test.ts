@@ -1,11 +1,11 @@
 /** Which connections a broker serves, lets wait, and closes. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Broker } from '../../../../src/kafka/broker/broker.js';
-import { ConnectionLimits } from '../../../../src/kafka/broker/connection/connection-limits.js';
-import type { Connection } from '../../../../src/kafka/broker/connection/observer.js';
-import { Deadlines } from '../../../../src/kafka/broker/deadlines.js';
-import { EffectiveSettings } from '../../../../src/kafka/broker/settings/effective-settings.js';
+import type { Broker } from '../../../../src/kafka/broker/broker.ts';
+import { ConnectionLimits } from '../../../../src/kafka/broker/connection/connection-limits.ts';
+import type { Connection } from '../../../../src/kafka/broker/connection/observer.ts';
+import { Deadlines } from '../../../../src/kafka/broker/deadlines.ts';
+import { EffectiveSettings } from '../../../../src/kafka/broker/settings/effective-settings.ts';
 
 type Texts = Readonly<Record<string, string>>;
 

@@ -1,9 +1,9 @@
 /** The order in which requests of one client begin, and what happens to a client that does not read its answers. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import { ClientConnection } from '../../../../src/kafka/broker/connection/connection.js';
-import { MalformedMessage } from '../../../../src/kafka/protocol/bytes.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { ClientConnection } from '../../../../src/kafka/broker/connection/connection.ts';
+import { MalformedMessage } from '../../../../src/kafka/protocol/bytes.ts';
 
 const test = suite('client connection');
 

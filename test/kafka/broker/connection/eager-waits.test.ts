@@ -1,12 +1,12 @@
 /** When the fetches of an eager broker end, on a clock that the test moves. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import { ServedConnection } from '../../../../src/kafka/broker/connection/served-connection.js';
-import type { Request } from '../../../../src/kafka/protocol/frames.js';
-import { textToBytes } from '../../../../src/metadata/groups/bytes-as-text.js';
-import { writeAssignment, writeSubscription } from '../../../../src/metadata/groups/consumer-data.js';
-import { topicIdOf } from '../../../../src/metadata/topic-id.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { ServedConnection } from '../../../../src/kafka/broker/connection/served-connection.ts';
+import type { Request } from '../../../../src/kafka/protocol/frames.ts';
+import { textToBytes } from '../../../../src/metadata/groups/bytes-as-text.ts';
+import { writeAssignment, writeSubscription } from '../../../../src/metadata/groups/consumer-data.ts';
+import { topicIdOf } from '../../../../src/metadata/topic-id.ts';
 import {
   apiVersions,
   batchOf,
@@ -17,9 +17,9 @@ import {
   NO_UUID,
   syncGroup,
   writeRequest,
-} from '../../../support/kafka/kafka-client.js';
-import { BrokerNetwork } from '../broker-network.js';
-import { servingOf, transportOf } from './fake-socket.js';
+} from '../../../support/kafka/kafka-client.ts';
+import { BrokerNetwork } from '../broker-network.ts';
+import { servingOf, transportOf } from './fake-socket.ts';
 
 const test = suite('eager waits');
 const MAX_WAIT_MS = 5_000;

@@ -1,8 +1,8 @@
 /** Which connection pays for an unexpected exception. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Deadlines } from '../../../../src/kafka/broker/deadlines.js';
-import { ExceptionGuard } from '../../../../src/kafka/broker/connection/exception-guard.js';
+import { Deadlines } from '../../../../src/kafka/broker/deadlines.ts';
+import { ExceptionGuard } from '../../../../src/kafka/broker/connection/exception-guard.ts';
 
 const test = suite('exception guard');
 

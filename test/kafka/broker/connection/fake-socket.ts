@@ -1,8 +1,8 @@
 /** What a `ServedConnection` needs, without a thread or a socket. */
-import type { Broker } from '../../../../src/kafka/broker/broker.js';
-import { DisturbedClients } from '../../../../src/kafka/broker/faults/disturbance.js';
-import { ExceptionGuard } from '../../../../src/kafka/broker/connection/exception-guard.js';
-import type { ServerContext, Transport } from '../../../../src/kafka/broker/connection/served-connection.js';
+import type { Broker } from '../../../../src/kafka/broker/broker.ts';
+import { DisturbedClients } from '../../../../src/kafka/broker/faults/disturbance.ts';
+import { ExceptionGuard } from '../../../../src/kafka/broker/connection/exception-guard.ts';
+import type { ServerContext, Transport } from '../../../../src/kafka/broker/connection/served-connection.ts';
 
 export function servingOf(
   broker: Broker,

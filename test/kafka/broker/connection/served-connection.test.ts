@@ -1,18 +1,18 @@
 /** When a broker answers a client, lets its writes begin together, and closes its socket. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { ConnectionObserver } from '../../../../src/kafka/broker/connection/observer.js';
-import { ServedConnection } from '../../../../src/kafka/broker/connection/served-connection.js';
-import { SaslUsers } from '../../../../src/kafka/broker/security/sasl-users.js';
-import type { GivenLimits } from '../../../../src/kafka/broker/settings/catalog.js';
-import type { Api } from '../../../../src/kafka/protocol/api.js';
-import { NO_UUID, type Draft, type Fields } from '../../../../src/kafka/protocol/fields.js';
-import { writeRequest } from '../../../../src/kafka/protocol/frames.js';
-import { saslAuthenticate, saslHandshake } from '../../../../src/kafka/protocol/schemas/authentication.js';
-import { produce } from '../../../../src/kafka/protocol/schemas/records.js';
-import { encode } from '../../../comparison/scenarios/shared/batches.js';
-import { BrokerNetwork } from '../broker-network.js';
-import { servingOf, transportOf } from './fake-socket.js';
+import type { ConnectionObserver } from '../../../../src/kafka/broker/connection/observer.ts';
+import { ServedConnection } from '../../../../src/kafka/broker/connection/served-connection.ts';
+import { SaslUsers } from '../../../../src/kafka/broker/security/sasl-users.ts';
+import type { GivenLimits } from '../../../../src/kafka/broker/settings/catalog.ts';
+import type { Api } from '../../../../src/kafka/protocol/api.ts';
+import { NO_UUID, type Draft, type Fields } from '../../../../src/kafka/protocol/fields.ts';
+import { writeRequest } from '../../../../src/kafka/protocol/frames.ts';
+import { saslAuthenticate, saslHandshake } from '../../../../src/kafka/protocol/schemas/authentication.ts';
+import { produce } from '../../../../src/kafka/protocol/schemas/records.ts';
+import { encode } from '../../../comparison/scenarios/shared/batches.ts';
+import { BrokerNetwork } from '../broker-network.ts';
+import { servingOf, transportOf } from './fake-socket.ts';
 
 const test = suite('served connection');
 

@@ -1,20 +1,20 @@
 /** Compaction: which messages stay, what remains known of producers and leader epochs, and crashes at any moment. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import { cleanLog } from '../../../../src/kafka/broker/log/cleaning.js';
-import { compactionEnd, type CompactionOptions } from '../../../../src/kafka/broker/log/compaction.js';
-import { LogCleaner } from '../../../../src/kafka/broker/log-cleaner.js';
-import { PartitionLog } from '../../../../src/kafka/broker/log/partition-log.js';
-import type { Replica } from '../../../../src/kafka/broker/replication/replica.js';
-import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
-import { markerBatch, placeBatch, readHeader } from '../../../../src/kafka/protocol/record-batch.js';
-import { batchOf, readRecords, type BatchOptions, type KeyedMessage } from '../../../../src/kafka/protocol/records.js';
-import { createRandom, drawChance, drawInteger } from '../../../../src/base/random/random.js';
-import { DiskCrash, FaultyDisk } from '../../../../src/simulation/disk/faulty-disk.js';
-import type { Disk } from '../../../../src/consensus/storage/disk.js';
-import { createSharedDisk, createSharedMemory } from '../../../../src/consensus/storage/shared-disk.js';
-import { BrokerNetwork } from '../broker-network.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { cleanLog } from '../../../../src/kafka/broker/log/cleaning.ts';
+import { compactionEnd, type CompactionOptions } from '../../../../src/kafka/broker/log/compaction.ts';
+import { LogCleaner } from '../../../../src/kafka/broker/log-cleaner.ts';
+import { PartitionLog } from '../../../../src/kafka/broker/log/partition-log.ts';
+import type { Replica } from '../../../../src/kafka/broker/replication/replica.ts';
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.ts';
+import { markerBatch, placeBatch, readHeader } from '../../../../src/kafka/protocol/record-batch.ts';
+import { batchOf, readRecords, type BatchOptions, type KeyedMessage } from '../../../../src/kafka/protocol/records.ts';
+import { createRandom, drawChance, drawInteger } from '../../../../src/base/random/random.ts';
+import { DiskCrash, FaultyDisk } from '../../../../src/simulation/disk/faulty-disk.ts';
+import type { Disk } from '../../../../src/consensus/storage/disk.ts';
+import { createSharedDisk, createSharedMemory } from '../../../../src/consensus/storage/shared-disk.ts';
+import { BrokerNetwork } from '../broker-network.ts';
 
 const test = suite('compaction');
 const FOLDER = 'logs/t-0';

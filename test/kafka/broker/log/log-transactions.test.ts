@@ -1,16 +1,16 @@
 /** What the log of a partition knows of its transactions. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import { LogTransactions } from '../../../../src/kafka/broker/log/log-transactions.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { LogTransactions } from '../../../../src/kafka/broker/log/log-transactions.ts';
 import {
   markerBatch,
   placeBatch,
   readHeader,
   readMarker,
   type BatchHeader,
-} from '../../../../src/kafka/protocol/record-batch.js';
-import { batchOf } from '../../../../src/kafka/protocol/records.js';
+} from '../../../../src/kafka/protocol/record-batch.ts';
+import { batchOf } from '../../../../src/kafka/protocol/records.ts';
 
 const test = suite('transactions of a log');
 const WRITER = { producerId: 7, producerEpoch: 0 };

@@ -2,17 +2,17 @@
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import { PartitionLog, type WriteSettings } from '../../../../src/kafka/broker/log/partition-log.js';
-import { expire } from '../../../../src/kafka/broker/log/retention.js';
-import { createRandom, drawInteger } from '../../../../src/base/random/random.js';
-import { placeBatch, readHeader } from '../../../../src/kafka/protocol/record-batch.js';
-import { createSharedDisk, createSharedMemory } from '../../../../src/consensus/storage/shared-disk.js';
-import type { Disk } from '../../../../src/consensus/storage/disk.js';
-import { makeBatch } from '../../../../src/kafka/protocol/records.js';
-import { FaultyDisk } from '../../../../src/simulation/disk/faulty-disk.js';
-import { batchesOf } from '../../../../src/simulation/replication/batches.js';
-import { contentOf } from '../text-batch.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { PartitionLog, type WriteSettings } from '../../../../src/kafka/broker/log/partition-log.ts';
+import { expire } from '../../../../src/kafka/broker/log/retention.ts';
+import { createRandom, drawInteger } from '../../../../src/base/random/random.ts';
+import { placeBatch, readHeader } from '../../../../src/kafka/protocol/record-batch.ts';
+import { createSharedDisk, createSharedMemory } from '../../../../src/consensus/storage/shared-disk.ts';
+import type { Disk } from '../../../../src/consensus/storage/disk.ts';
+import { makeBatch } from '../../../../src/kafka/protocol/records.ts';
+import { FaultyDisk } from '../../../../src/simulation/disk/faulty-disk.ts';
+import { batchesOf } from '../../../../src/simulation/replication/batches.ts';
+import { contentOf } from '../text-batch.ts';
 
 const test = suite('partition log');
 const FOLDER = 'logs/t-0';

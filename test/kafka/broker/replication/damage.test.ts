@@ -1,14 +1,14 @@
 /** Brokers whose files are damaged, or whose disks fail: a whole replica always prevails, and a loss is reported. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import { fetch } from '../../../../src/kafka/protocol/schemas/records.js';
-import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
-import { NO_UUID } from '../../../../src/kafka/protocol/fields.js';
-import { batchOf, makeBatch } from '../../../../src/kafka/protocol/records.js';
-import { splitBatches } from '../../../../src/simulation/replication/batches.js';
-import { BrokerNetwork, contentsOf } from '../broker-network.js';
-import { contentOf } from '../text-batch.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { fetch } from '../../../../src/kafka/protocol/schemas/records.ts';
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.ts';
+import { NO_UUID } from '../../../../src/kafka/protocol/fields.ts';
+import { batchOf, makeBatch } from '../../../../src/kafka/protocol/records.ts';
+import { splitBatches } from '../../../../src/simulation/replication/batches.ts';
+import { BrokerNetwork, contentsOf } from '../broker-network.ts';
+import { contentOf } from '../text-batch.ts';
 
 const test = suite('damaged replicas');
 const ALL = 'abcdefghi';

@@ -1,13 +1,13 @@
 /** Which messages a leader commits while a change of the in-sync replicas is not settled in the metadata. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import { Leadership } from '../../../../src/kafka/broker/replication/leadership.js';
-import { PartitionLog } from '../../../../src/kafka/broker/log/partition-log.js';
-import type { PartitionState } from '../../../../src/kafka/broker/log/partition-state.js';
-import { HEADER_BYTES } from '../../../../src/kafka/protocol/record-batch.js';
-import { createSharedDisk, createSharedMemory } from '../../../../src/consensus/storage/shared-disk.js';
-import { batchOf, makeBatch } from '../../../../src/kafka/protocol/records.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { Leadership } from '../../../../src/kafka/broker/replication/leadership.ts';
+import { PartitionLog } from '../../../../src/kafka/broker/log/partition-log.ts';
+import type { PartitionState } from '../../../../src/kafka/broker/log/partition-state.ts';
+import { HEADER_BYTES } from '../../../../src/kafka/protocol/record-batch.ts';
+import { createSharedDisk, createSharedMemory } from '../../../../src/consensus/storage/shared-disk.ts';
+import { batchOf, makeBatch } from '../../../../src/kafka/protocol/records.ts';
 
 const test = suite('leadership');
 const follower = { id: 2, epoch: 7 };

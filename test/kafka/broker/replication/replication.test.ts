@@ -1,9 +1,9 @@
 /** Brokers that replicate, are killed and return, step by step. The simulator does the same at random. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import { makeBatch } from '../../../../src/kafka/protocol/records.js';
-import { BrokerNetwork, contentsOf } from '../broker-network.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { makeBatch } from '../../../../src/kafka/protocol/records.ts';
+import { BrokerNetwork, contentsOf } from '../broker-network.ts';
 
 const test = suite('replication');
 

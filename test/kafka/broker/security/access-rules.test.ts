@@ -10,7 +10,7 @@ import {
   Permission,
   ResourceType,
   type AccessRule,
-} from '../../../../src/kafka/broker/security/access-rules.js';
+} from '../../../../src/kafka/broker/security/access-rules.ts';
 
 const test = suite('access rules');
 

@@ -1,11 +1,11 @@
 /** The login of Amazon MSK. `clients/msk` tries it with AWS's libraries. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SaslSession } from '../../../../src/kafka/broker/connection/sasl-session.js';
-import { beginExchange } from '../../../../src/kafka/broker/security/sasl-exchange.js';
-import { SaslUsers, verifiedUsersOf } from '../../../../src/kafka/broker/security/sasl-users.js';
-import { saslAuthenticate, saslHandshake } from '../../../../src/kafka/protocol/schemas/authentication.js';
-import { bearer } from '../../../support/kafka/logins.js';
+import { SaslSession } from '../../../../src/kafka/broker/connection/sasl-session.ts';
+import { beginExchange } from '../../../../src/kafka/broker/security/sasl-exchange.ts';
+import { SaslUsers, verifiedUsersOf } from '../../../../src/kafka/broker/security/sasl-users.ts';
+import { saslAuthenticate, saslHandshake } from '../../../../src/kafka/protocol/schemas/authentication.ts';
+import { bearer } from '../../../support/kafka/logins.ts';
 
 const test = suite('the login of Amazon MSK');
 

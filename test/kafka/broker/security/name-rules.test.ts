@@ -1,7 +1,7 @@
 /** `ssl.principal.mapping.rules`. The names are those that Apache Kafka 4.4 gives for the same rules. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { readNameRules } from '../../../../src/kafka/broker/security/name-rules.js';
+import { readNameRules } from '../../../../src/kafka/broker/security/name-rules.ts';
 
 const test = suite('rules for the names of certificates');
 const SUBJECT = 'CN=Billing/EU,OU=Shop,O=Example';

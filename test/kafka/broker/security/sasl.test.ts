@@ -1,22 +1,22 @@
 /** The tokens of SASL mechanisms, and what a client may send before it has authenticated. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { APIS } from '../../../../src/kafka/broker/apis/handlers.js';
-import { ClientConnection } from '../../../../src/kafka/broker/connection/connection.js';
-import { beginExchange } from '../../../../src/kafka/broker/security/sasl-exchange.js';
-import { SaslSession } from '../../../../src/kafka/broker/connection/sasl-session.js';
-import { SASL_MECHANISMS, SaslUsers } from '../../../../src/kafka/broker/security/sasl-users.js';
-import { saslAuthenticate, saslHandshake } from '../../../../src/kafka/protocol/schemas/authentication.js';
-import { apiVersions, metadata } from '../../../../src/kafka/protocol/schemas/cluster.js';
-import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
-import { makeProof, saltPassword, scramKeys } from '../../../../src/kafka/protocol/scram-proof.js';
+import { APIS } from '../../../../src/kafka/broker/apis/handlers.ts';
+import { ClientConnection } from '../../../../src/kafka/broker/connection/connection.ts';
+import { beginExchange } from '../../../../src/kafka/broker/security/sasl-exchange.ts';
+import { SaslSession } from '../../../../src/kafka/broker/connection/sasl-session.ts';
+import { SASL_MECHANISMS, SaslUsers } from '../../../../src/kafka/broker/security/sasl-users.ts';
+import { saslAuthenticate, saslHandshake } from '../../../../src/kafka/protocol/schemas/authentication.ts';
+import { apiVersions, metadata } from '../../../../src/kafka/protocol/schemas/cluster.ts';
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.ts';
+import { makeProof, saltPassword, scramKeys } from '../../../../src/kafka/protocol/scram-proof.ts';
 import {
   framed,
   readRequest,
   readResponse,
   writeRequest,
   writeResponse,
-} from '../../../../src/kafka/protocol/frames.js';
+} from '../../../../src/kafka/protocol/frames.ts';
 
 const test = suite('SASL');
 

@@ -7,8 +7,8 @@ import {
   Deliveries,
   type Acquired,
   type ShareRules,
-} from '../../../../src/kafka/broker/share/deliveries.js';
-import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
+} from '../../../../src/kafka/broker/share/deliveries.ts';
+import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.ts';
 
 const test = suite('deliveries of a share partition');
 const { accept, release, reject, renew } = Acknowledgement;

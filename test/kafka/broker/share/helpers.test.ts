@@ -1,14 +1,14 @@
 /** The helpers and faults for groups, with a share group. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isIdle, kindOf, textOf } from '../../../../src/drill/trace/events.js';
-import { KafkaClient } from '../../../../src/kafka/client/client.js';
-import { Network } from '../../../../src/kafka/client/network.js';
-import { readStartOffsets, setStartOffsets } from '../../../../src/kafka/client/share-groups.js';
-import type { Cluster } from '../../../../src/index.js';
-import { codeOf, withSharedCluster } from '../../../support/clusters.js';
-import { eventually } from '../../../support/deadline.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
+import { isIdle, kindOf, textOf } from '../../../../src/drill/trace/events.ts';
+import { KafkaClient } from '../../../../src/kafka/client/client.ts';
+import { Network } from '../../../../src/kafka/client/network.ts';
+import { readStartOffsets, setStartOffsets } from '../../../../src/kafka/client/share-groups.ts';
+import type { Cluster } from '../../../../src/index.ts';
+import { codeOf, withSharedCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
 
 const { ErrorCode } = kafka;
 const test = suite('helpers for share groups');

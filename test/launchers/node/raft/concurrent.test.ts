@@ -6,11 +6,11 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withDataDir } from '../../../support/storage/data-dirs.js';
-import { installWithNpm } from '../../../support/project/downloads.js';
-import { casesOf } from '../../../support/in-full.js';
-import { runProgram } from '../../../support/project/installed-package.js';
-import { inRepository } from '../../programs.js';
+import { withDataDir } from '../../../support/storage/data-dirs.ts';
+import { installWithNpm } from '../../../support/project/downloads.ts';
+import { casesOf } from '../../../support/in-full.ts';
+import { runProgram } from '../../../support/project/installed-package.ts';
+import { inRepository } from '../../programs.ts';
 
 interface Runner {
   readonly file: string;

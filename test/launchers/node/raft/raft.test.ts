@@ -5,10 +5,10 @@
 import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Fixture } from '../../../../src/launchers/node/fixture.js';
-import type { StartingMachineCluster } from '../../../../src/launchers/node/clusters/machine-cluster.js';
-import { inRepository } from '../../programs.js';
-import { checkRaftScenarios } from '../expected-output.js';
+import { Fixture } from '../../../../src/launchers/node/fixture.ts';
+import type { StartingMachineCluster } from '../../../../src/launchers/node/clusters/machine-cluster.ts';
+import { inRepository } from '../../programs.ts';
+import { checkRaftScenarios } from '../expected-output.ts';
 
 const test = suite('testCluster() without brokers');
 const FOLDER = 'test/launchers/node/raft';

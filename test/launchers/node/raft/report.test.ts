@@ -1,9 +1,9 @@
 /** The events in the report of a failed test. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../../src/index.js';
-import { MachineCluster } from '../../../../src/launchers/node/clusters/machine-cluster.js';
-import type { ClusterOwner } from '../../../../src/launchers/node/clusters/managed-cluster.js';
+import type { Cluster } from '../../../../src/index.ts';
+import { MachineCluster } from '../../../../src/launchers/node/clusters/machine-cluster.ts';
+import type { ClusterOwner } from '../../../../src/launchers/node/clusters/managed-cluster.ts';
 
 const test = suite('report of a failed test');
 

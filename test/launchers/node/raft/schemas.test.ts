@@ -1,8 +1,8 @@
 /** The schema registry of `testStore()`, whose clients bypass the cluster's handle. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import { runAsTest, withTestStore } from '../../../support/fixtures.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { runAsTest, withTestStore } from '../../../support/fixtures.ts';
 
 const test = suite('schemas in testStore()');
 

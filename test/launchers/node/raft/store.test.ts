@@ -2,13 +2,13 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { MetadataStore } from '../../../../src/index.js';
-import { Fixture } from '../../../../src/launchers/node/fixture.js';
-import { GroupCalls } from '../../../../src/metadata/store/group-calls.js';
-import { RoutedStore } from '../../../../src/metadata/store/routed-store.js';
-import { runAsTest, withTestStore } from '../../../support/fixtures.js';
-import * as kafka from '../../../support/kafka/kafka-client.js';
-import { warningsOf } from '../../../support/warnings.js';
+import type { MetadataStore } from '../../../../src/index.ts';
+import { Fixture } from '../../../../src/launchers/node/fixture.ts';
+import { GroupCalls } from '../../../../src/metadata/store/group-calls.ts';
+import { RoutedStore } from '../../../../src/metadata/store/routed-store.ts';
+import { runAsTest, withTestStore } from '../../../support/fixtures.ts';
+import * as kafka from '../../../support/kafka/kafka-client.ts';
+import { warningsOf } from '../../../support/warnings.ts';
 
 const test = suite('testStore()');
 const BROKER = { id: 1, addr: 'one:9092' };

@@ -7,15 +7,15 @@ import { writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { MachineFailures } from '../../../../src/cluster/replicas/machine-failures.js';
-import { invalid } from '../../../../src/base/errors/errors.js';
-import { UnseenFailures } from '../../../../src/launchers/node/clusters/unseen-failures.js';
-import { eventually } from '../../../support/deadline.js';
-import { asOneTest } from '../../../support/fixtures.js';
-import stamps from '../../../support/machines/stamping-machine.js';
-import { withDataDir } from '../../../support/storage/data-dirs.js';
-import { warningsOf } from '../../../support/warnings.js';
-import { inRepository } from '../../programs.js';
+import { MachineFailures } from '../../../../src/cluster/replicas/machine-failures.ts';
+import { invalid } from '../../../../src/base/errors/errors.ts';
+import { UnseenFailures } from '../../../../src/launchers/node/clusters/unseen-failures.ts';
+import { eventually } from '../../../support/deadline.ts';
+import { asOneTest } from '../../../support/fixtures.ts';
+import stamps from '../../../support/machines/stamping-machine.ts';
+import { withDataDir } from '../../../support/storage/data-dirs.ts';
+import { warningsOf } from '../../../support/warnings.ts';
+import { inRepository } from '../../programs.ts';
 
 const test = suite('unseen failures');
 const OPTIONS = {

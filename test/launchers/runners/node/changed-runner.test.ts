@@ -3,8 +3,8 @@
  * @proof Each change is a run of the runner.
  */
 import { suite } from 'uvu';
-import { installWithNpm } from '../../../support/project/downloads.js';
-import { checkRenamings, type Renaming } from './changed-runner.js';
+import { installWithNpm } from '../../../support/project/downloads.ts';
+import { checkRenamings, type Renaming } from './changed-runner.ts';
 
 const test = suite('a runner that has changed');
 

@@ -3,8 +3,8 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, wr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { runProgram } from '../../../support/project/installed-package.js';
-import { inRepository } from '../../programs.js';
+import { runProgram } from '../../../support/project/installed-package.ts';
+import { inRepository } from '../../programs.ts';
 
 export interface RunnerUnderTest {
   /** How the error names it. */

@@ -1,9 +1,9 @@
 /** Runs the scenarios of this folder in a project that has Conclave and one of Node's runners. */
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { installWithNpm } from '../../../support/project/downloads.js';
-import { inRepository } from '../../programs.js';
-import { checkColumn } from '../column.js';
+import { installWithNpm } from '../../../support/project/downloads.ts';
+import { inRepository } from '../../programs.ts';
+import { checkColumn } from '../column.ts';
 
 const TIMEOUT_MS = 60_000;
 

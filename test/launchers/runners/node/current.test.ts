@@ -3,9 +3,9 @@
  * @long Each runner is a process.
  */
 import { suite } from 'uvu';
-import { checkRenamings } from './changed-runner.js';
-import { checkJest, checkNodeTest, checkUvu, checkVitest } from './columns.js';
-import { isInFull } from '../../../support/in-full.js';
+import { checkRenamings } from './changed-runner.ts';
+import { checkJest, checkNodeTest, checkUvu, checkVitest } from './columns.ts';
+import { isInFull } from '../../../support/in-full.ts';
 
 const test = suite("the table in Node's runners");
 

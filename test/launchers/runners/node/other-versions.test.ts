@@ -3,7 +3,7 @@
  * @proof npm downloads the runners once.
  */
 import { suite } from 'uvu';
-import { checkJest, checkVitest } from './columns.js';
+import { checkJest, checkVitest } from './columns.ts';
 
 const test = suite("the table in other versions of Node's runners");
 

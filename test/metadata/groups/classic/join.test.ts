@@ -1,9 +1,9 @@
 /** The cases of Kafka's classic protocol, one by one: which members wait for others, and the answers that they get. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { canonicalJson, joinBytes } from '../../../../src/consensus/state-machine/canonical-json.js';
-import type { JoinedGroup } from '../../../../src/metadata/groups/queries.js';
-import { createGroupTester, GROUP, REBALANCE_MS, SESSION_MS } from '../group-tester.js';
+import { canonicalJson, joinBytes } from '../../../../src/consensus/state-machine/canonical-json.ts';
+import type { JoinedGroup } from '../../../../src/metadata/groups/queries.ts';
+import { createGroupTester, GROUP, REBALANCE_MS, SESSION_MS } from '../group-tester.ts';
 
 const join = suite('groups: join');
 

@@ -2,12 +2,12 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../../src/base/errors/assert.js';
-import { createMetadataMachine } from '../../../../src/metadata/metadata-state-machine.js';
-import { joinBytes } from '../../../../src/consensus/state-machine/canonical-json.js';
-import { createTester, type MetadataTester } from '../../metadata-tester.js';
-import { GROUP, Member } from '../consumer-member.js';
-import { runsOf } from '../../../support/in-full.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { createMetadataMachine } from '../../../../src/metadata/metadata-state-machine.ts';
+import { joinBytes } from '../../../../src/consensus/state-machine/canonical-json.ts';
+import { createTester, type MetadataTester } from '../../metadata-tester.ts';
+import { GROUP, Member } from '../consumer-member.ts';
+import { runsOf } from '../../../support/in-full.ts';
 
 const test = suite('groups: consumer protocol');
 

@@ -2,8 +2,8 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isTopicPattern, topicPattern } from '../../../../src/metadata/groups/consumer/topic-pattern.js';
-import { runsOf } from '../../../support/in-full.js';
+import { isTopicPattern, topicPattern } from '../../../../src/metadata/groups/consumer/topic-pattern.ts';
+import { runsOf } from '../../../support/in-full.ts';
 
 const test = suite('groups: topic patterns');
 

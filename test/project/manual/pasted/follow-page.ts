@@ -7,13 +7,13 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { must } from '../../../../src/base/errors/assert.js';
-import { eventually, withDeadline } from '../../../support/deadline.js';
-import { isInFull } from '../../../support/in-full.js';
-import { readProjectFile } from '../../../support/project/repository.js';
-import { readPageCommands } from './page-commands.js';
-import { notesFor } from './page-notes.js';
-import { pytestFileFor, writeReaderProject } from './reader-project.js';
+import { must } from '../../../../src/base/errors/assert.ts';
+import { eventually, withDeadline } from '../../../support/deadline.ts';
+import { isInFull } from '../../../support/in-full.ts';
+import { readProjectFile } from '../../../support/project/repository.ts';
+import { readPageCommands } from './page-commands.ts';
+import { notesFor } from './page-notes.ts';
+import { pytestFileFor, writeReaderProject } from './reader-project.ts';
 
 interface Terminal {
   output(): string;

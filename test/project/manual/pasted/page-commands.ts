@@ -1,5 +1,5 @@
 /** Reads what a reader pastes from a page into a shell, and the files that the page shows on the way. */
-import { readCodeBlocks } from '../../../support/project/pages.js';
+import { readCodeBlocks } from '../../../support/project/pages.ts';
 
 export interface PageCommand {
   /** One command line, without its comment. */

@@ -5,9 +5,9 @@
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { mainFile } from '../../../support/cli/command.js';
-import { repositoryRoot } from '../../../support/project/repository.js';
-import { readBank } from '../../../support/project/pages.js';
+import { mainFile } from '../../../support/cli/command.ts';
+import { repositoryRoot } from '../../../support/project/repository.ts';
+import { readBank } from '../../../support/project/pages.ts';
 
 const root = fileURLToPath(repositoryRoot);
 const script = (...lines: string[]): string => ['#!/bin/sh -e', ...lines, ''].join('\n');

@@ -2,12 +2,12 @@
  * The connection between one process and etcd. Requests are late, overtake each other, or are lost before or after they
  * were performed. A watch lags, breaks, or misses changes.
  */
-import type { EtcdLogInput } from '../../../../src/etcd/log/inputs.js';
-import type { KeyRange, KvFailure, Txn } from '../../../../src/etcd/log/kv.js';
-import { watchedKeys } from '../../../../src/etcd/log/layout.js';
-import { drawChance, drawFraction, drawInteger } from '../../../../src/base/random/random.js';
-import { COMPACTED, type EtcdModel, type Revision } from './etcd-model.js';
-import type { VirtualTime } from './virtual-time.js';
+import type { EtcdLogInput } from '../../../../src/etcd/log/inputs.ts';
+import type { KeyRange, KvFailure, Txn } from '../../../../src/etcd/log/kv.ts';
+import { watchedKeys } from '../../../../src/etcd/log/layout.ts';
+import { drawChance, drawFraction, drawInteger } from '../../../../src/base/random/random.ts';
+import { COMPACTED, type EtcdModel, type Revision } from './etcd-model.ts';
+import type { VirtualTime } from './virtual-time.ts';
 
 /** Drawn for each seed. All are 0 after the faults have ended. */
 export interface NetworkFaults {

@@ -10,7 +10,7 @@ import type {
   KvOperation,
   Txn,
   TxnResult,
-} from '../../../../src/etcd/log/kv.js';
+} from '../../../../src/etcd/log/kv.ts';
 
 export interface Revision {
   readonly revision: number;

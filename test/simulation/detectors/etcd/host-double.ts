@@ -2,12 +2,12 @@
  * The host of one process, as its log sees it. It sends each write under the open admission, and again under the next
  * one if there is no answer, and it reads.
  */
-import type { EngineToHost, HostToEngine } from '../../../../src/consensus/engine.js';
-import type { PackedPayloads } from '../../../../src/consensus/raft/entries.js';
-import { drawInteger, type Random } from '../../../../src/base/random/random.js';
-import { demand } from '../finding.js';
-import type { LogWitness } from './log-witness.js';
-import { packTexts, unpackTexts } from './store-double.js';
+import type { EngineToHost, HostToEngine } from '../../../../src/consensus/engine.ts';
+import type { PackedPayloads } from '../../../../src/consensus/raft/entries.ts';
+import { drawInteger, type Random } from '../../../../src/base/random/random.ts';
+import { demand } from '../finding.ts';
+import type { LogWitness } from './log-witness.ts';
+import { packTexts, unpackTexts } from './store-double.ts';
 
 export interface HostOptions {
   readonly writer: string;

@@ -1,17 +1,17 @@
 /**
  * One process of a simulated run: the shipped log between doubles of a host and a store, and its connection to etcd.
  */
-import type { EtcdLogInput } from '../../../../src/etcd/log/inputs.js';
-import { EtcdLog } from '../../../../src/etcd/log/etcd-log.js';
-import type { EtcdLogEffect } from '../../../../src/etcd/log/outbox.js';
-import { drawFraction } from '../../../../src/base/random/random.js';
-import { Finding } from '../finding.js';
-import { Connection, type NetworkFaults } from './connection.js';
-import type { EtcdModel } from './etcd-model.js';
-import { HostDouble } from './host-double.js';
-import type { LogWitness } from './log-witness.js';
-import { StoreDouble } from './store-double.js';
-import { Lane, type VirtualTime } from './virtual-time.js';
+import type { EtcdLogInput } from '../../../../src/etcd/log/inputs.ts';
+import { EtcdLog } from '../../../../src/etcd/log/etcd-log.ts';
+import type { EtcdLogEffect } from '../../../../src/etcd/log/outbox.ts';
+import { drawFraction } from '../../../../src/base/random/random.ts';
+import { Finding } from '../finding.ts';
+import { Connection, type NetworkFaults } from './connection.ts';
+import type { EtcdModel } from './etcd-model.ts';
+import { HostDouble } from './host-double.ts';
+import type { LogWitness } from './log-witness.ts';
+import { StoreDouble } from './store-double.ts';
+import { Lane, type VirtualTime } from './virtual-time.ts';
 
 export interface ProcessSettings {
   readonly controllerTimeoutMs: number;

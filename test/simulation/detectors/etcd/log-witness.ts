@@ -2,9 +2,9 @@
  * Observes all writes to etcd, all entries handed to stores, and all proposals, and checks the properties that always
  * hold for the log. It decodes the stored data with its own code, not with the code under test.
  */
-import type { KeyChange } from '../../../../src/etcd/log/kv.js';
-import { EntryKind, payloadAt, type PackedPayloads } from '../../../../src/consensus/raft/entries.js';
-import { demand } from '../finding.js';
+import type { KeyChange } from '../../../../src/etcd/log/kv.ts';
+import { EntryKind, payloadAt, type PackedPayloads } from '../../../../src/consensus/raft/entries.ts';
+import { demand } from '../finding.ts';
 
 interface LoggedEntry {
   readonly term: number;

@@ -1,21 +1,21 @@
 /** One simulated process with the shipped log and the shipped store, whose state is a digest of its entries. */
-import type { EngineToStore } from '../../../../src/consensus/engine.js';
-import { lastIndexOf, type EntryRun } from '../../../../src/consensus/raft/entries.js';
-import type { Result } from '../../../../src/consensus/state-machine/envelope.js';
-import { createVolatileSnapshots } from '../../../../src/consensus/storage/volatile-snapshots.js';
-import type { ErrorValue } from '../../../../src/base/errors/errors.js';
-import { EtcdLog } from '../../../../src/etcd/log/etcd-log.js';
-import type { EtcdLogInput } from '../../../../src/etcd/log/inputs.js';
-import { noMembers } from '../../../../src/etcd/log/layout.js';
-import type { EtcdLogEffect } from '../../../../src/etcd/log/outbox.js';
-import { NodeStore, PULL_WINDOW_BYTES, type NodeStoreOptions } from '../../../../src/consensus/node/node-store.js';
-import type { StoreShell } from '../../../../src/consensus/node/store-shell.js';
-import { drawFraction } from '../../../../src/base/random/random.js';
-import { Connection, type NetworkFaults } from './connection.js';
-import type { EtcdModel } from './etcd-model.js';
-import { contentOf, nextState } from './snapshot-witness.js';
-import { packTexts, unpackTexts } from './store-double.js';
-import { Lane, type VirtualTime } from './virtual-time.js';
+import type { EngineToStore } from '../../../../src/consensus/engine.ts';
+import { lastIndexOf, type EntryRun } from '../../../../src/consensus/raft/entries.ts';
+import type { Result } from '../../../../src/consensus/state-machine/envelope.ts';
+import { createVolatileSnapshots } from '../../../../src/consensus/storage/volatile-snapshots.ts';
+import type { ErrorValue } from '../../../../src/base/errors/errors.ts';
+import { EtcdLog } from '../../../../src/etcd/log/etcd-log.ts';
+import type { EtcdLogInput } from '../../../../src/etcd/log/inputs.ts';
+import { noMembers } from '../../../../src/etcd/log/layout.ts';
+import type { EtcdLogEffect } from '../../../../src/etcd/log/outbox.ts';
+import { NodeStore, PULL_WINDOW_BYTES, type NodeStoreOptions } from '../../../../src/consensus/node/node-store.ts';
+import type { StoreShell } from '../../../../src/consensus/node/store-shell.ts';
+import { drawFraction } from '../../../../src/base/random/random.ts';
+import { Connection, type NetworkFaults } from './connection.ts';
+import type { EtcdModel } from './etcd-model.ts';
+import { contentOf, nextState } from './snapshot-witness.ts';
+import { packTexts, unpackTexts } from './store-double.ts';
+import { Lane, type VirtualTime } from './virtual-time.ts';
 
 /** So that a snapshot has several chunks. */
 const CHUNK_BYTES = 24;

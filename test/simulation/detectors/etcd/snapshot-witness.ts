@@ -2,11 +2,11 @@
  * Keeps every entry of the log that etcd has now, through deletions of the prefix and restores, and checks the keys
  * against them after each write.
  */
-import type { KeyChange } from '../../../../src/etcd/log/kv.js';
-import { decodeBatch, decodeSnapshotRecord, decodeUploadClaim, keys } from '../../../../src/etcd/log/layout.js';
-import { demand } from '../finding.js';
-import type { EtcdModel } from './etcd-model.js';
-import { unpackTexts } from './store-double.js';
+import type { KeyChange } from '../../../../src/etcd/log/kv.ts';
+import { decodeBatch, decodeSnapshotRecord, decodeUploadClaim, keys } from '../../../../src/etcd/log/layout.ts';
+import { demand } from '../finding.ts';
+import type { EtcdModel } from './etcd-model.ts';
+import { unpackTexts } from './store-double.ts';
 
 /** A digest of all entries so far, which stands for a state. */
 export function nextState(state: string, text: string): string {

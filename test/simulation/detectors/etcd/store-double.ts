@@ -2,18 +2,18 @@
  * The metadata-store of one process, as its log sees it. It takes entries within its credit, keeps snapshots, and
  * answers reads once it has applied enough. It makes proposals while its process is the controller.
  */
-import type { EngineToStore, ReadBatch, StoreToEngine, StoreToSharedLog } from '../../../../src/consensus/engine.js';
+import type { EngineToStore, ReadBatch, StoreToEngine, StoreToSharedLog } from '../../../../src/consensus/engine.ts';
 import {
   EntryKind,
   packPayloads,
   payloadAt,
   payloadBytes,
   type PackedPayloads,
-} from '../../../../src/consensus/raft/entries.js';
-import type { Leadership, SnapshotRead, SnapshotWrite } from '../../../../src/consensus/raft/messages.js';
-import { drawInteger, type Random } from '../../../../src/base/random/random.js';
-import { demand } from '../finding.js';
-import type { LogWitness } from './log-witness.js';
+} from '../../../../src/consensus/raft/entries.ts';
+import type { Leadership, SnapshotRead, SnapshotWrite } from '../../../../src/consensus/raft/messages.ts';
+import { drawInteger, type Random } from '../../../../src/base/random/random.ts';
+import { demand } from '../finding.ts';
+import type { LogWitness } from './log-witness.ts';
 
 export interface StoreOptions {
   readonly writer: string;

@@ -1,7 +1,7 @@
 /** Planned events in virtual time. They happen one at a time, in an order that depends only on the seed. */
-import type { Random } from '../../../../src/base/random/random.js';
-import { drawFraction } from '../../../../src/base/random/random.js';
-import { demand } from '../finding.js';
+import type { Random } from '../../../../src/base/random/random.ts';
+import { drawFraction } from '../../../../src/base/random/random.ts';
+import { demand } from '../finding.ts';
 
 /** This many events at the same moment are an endless loop. */
 const MAX_AT_ONCE = 2_000;

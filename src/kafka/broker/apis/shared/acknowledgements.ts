@@ -1,19 +1,19 @@
 /**
  * What ShareFetch and ShareAcknowledge have in common: the member, its acknowledgements, and the form of the response.
  */
-import type { RequestOf } from '../../../protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.js';
-import type { shareAcknowledge } from '../../../protocol/schemas/share-records.js';
-import { partitionId } from '../../../../metadata/model.js';
-import { Operation } from '../../security/access-rules.js';
-import type { Access } from '../../security/access.js';
-import { groupSetting } from '../../settings/group-settings.js';
-import { Acknowledgement, type Acknowledged } from '../../share/deliveries.js';
-import type { SharedPartition, ShareMember, ShareSession } from '../../share/share-sessions.js';
-import { CLOSING_EPOCH } from '../../share/share-sessions.js';
-import type { RequestContext } from './handler.js';
-import { currentLeaderOf, endpointsFor } from './leader-hints.js';
-import { findLeaderReplicaIn, type LeaderReplica } from './topics.js';
+import type { RequestOf } from '../../../protocol/api.ts';
+import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.ts';
+import type { shareAcknowledge } from '../../../protocol/schemas/share-records.ts';
+import { partitionId } from '../../../../metadata/model.ts';
+import { Operation } from '../../security/access-rules.ts';
+import type { Access } from '../../security/access.ts';
+import { groupSetting } from '../../settings/group-settings.ts';
+import { Acknowledgement, type Acknowledged } from '../../share/deliveries.ts';
+import type { SharedPartition, ShareMember, ShareSession } from '../../share/share-sessions.ts';
+import { CLOSING_EPOCH } from '../../share/share-sessions.ts';
+import type { RequestContext } from './handler.ts';
+import { currentLeaderOf, endpointsFor } from './leader-hints.ts';
+import { findLeaderReplicaIn, type LeaderReplica } from './topics.ts';
 
 type Request = RequestOf<typeof shareAcknowledge>;
 type ShareExchange = RequestContext & { readonly request: Request };

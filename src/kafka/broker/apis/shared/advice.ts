@@ -1,10 +1,10 @@
 /** Records the behaviour of producers and groups for the `advice` option. The cluster's own helpers are excluded. */
-import { readSubscription } from '../../../../metadata/groups/consumer-data.js';
-import type { GroupMemberDescription, JoinedGroup } from '../../../../metadata/groups/queries.js';
-import { nameClient } from '../../findings/findings.js';
-import type { PartitionState } from '../../log/partition-state.js';
-import { callGroups } from './groups.js';
-import type { RequestContext } from './handler.js';
+import { readSubscription } from '../../../../metadata/groups/consumer-data.ts';
+import type { GroupMemberDescription, JoinedGroup } from '../../../../metadata/groups/queries.ts';
+import { nameClient } from '../../findings/findings.ts';
+import type { PartitionState } from '../../log/partition-state.ts';
+import { callGroups } from './groups.ts';
+import type { RequestContext } from './handler.ts';
 
 type Member = Pick<GroupMemberDescription, 'metadata' | 'consumer'>;
 

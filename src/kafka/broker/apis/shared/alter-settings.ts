@@ -1,10 +1,10 @@
 /** Changes settings of brokers, clients, groups or users. `done` is called once every running broker knows them. */
-import { ErrorCode } from '../../../protocol/error-codes.js';
-import type { AlterSettings } from '../../../../metadata/settings/resource-settings.js';
-import type { Broker } from '../../broker.js';
-import { refuseGroupChanges } from './group-configs.js';
-import type { RequestContext } from './handler.js';
-import { outcomeOf, SUCCESS, type Outcome } from './outcome.js';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { AlterSettings } from '../../../../metadata/settings/resource-settings.ts';
+import type { Broker } from '../../broker.ts';
+import { refuseGroupChanges } from './group-configs.ts';
+import type { RequestContext } from './handler.ts';
+import { outcomeOf, SUCCESS, type Outcome } from './outcome.ts';
 
 const MAX_WAIT_MS = 5_000;
 

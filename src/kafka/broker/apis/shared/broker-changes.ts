@@ -1,17 +1,17 @@
 /** Checks and stores what a client changes in the settings of one broker, or of all. */
-import { ErrorCode } from '../../../protocol/error-codes.js';
-import type { ConfigChange } from '../../../../metadata/model.js';
-import { allowedValues, canonicalText, elementsOf } from '../../../../metadata/settings/setting-values.js';
-import { withHint } from '../../findings/error-hints.js';
-import { refusesLikeKafka } from '../../findings/findings.js';
-import { problemOfAddressLimits } from '../../settings/address-limits.js';
-import { findBaseSetting, findSetting, ruleOf } from '../../settings/catalog.js';
-import { SET_FOR_CLUSTER, EffectiveSettings, storedSettings } from '../../settings/effective-settings.js';
-import { storeSettings } from './alter-settings.js';
-import type { RequestContext } from './handler.js';
-import { invalidRequest, SUCCESS, type Outcome } from './outcome.js';
-import { ruleIn } from './setting-checks.js';
-import { invalidValue } from './setting-messages.js';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { ConfigChange } from '../../../../metadata/model.ts';
+import { allowedValues, canonicalText, elementsOf } from '../../../../metadata/settings/setting-values.ts';
+import { withHint } from '../../findings/error-hints.ts';
+import { refusesLikeKafka } from '../../findings/findings.ts';
+import { problemOfAddressLimits } from '../../settings/address-limits.ts';
+import { findBaseSetting, findSetting, ruleOf } from '../../settings/catalog.ts';
+import { SET_FOR_CLUSTER, EffectiveSettings, storedSettings } from '../../settings/effective-settings.ts';
+import { storeSettings } from './alter-settings.ts';
+import type { RequestContext } from './handler.ts';
+import { invalidRequest, SUCCESS, type Outcome } from './outcome.ts';
+import { ruleIn } from './setting-checks.ts';
+import { invalidValue } from './setting-messages.ts';
 
 const OF_LISTENERS_FOR_ALL =
   /^listener\.name\.[^.]*\.(max\.connections|max\.connection\.creation\.rate|num\.network\.threads)$/;

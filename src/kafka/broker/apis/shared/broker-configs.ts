@@ -1,7 +1,7 @@
 /** The settings of a broker under Kafka's names: its options, and those that can change while it runs. */
-import { canonicalText, elementsOf } from '../../../../metadata/settings/setting-values.js';
-import type { Broker } from '../../broker.js';
-import { addressText, advertisedText, type Endpoint } from '../../endpoints.js';
+import { canonicalText, elementsOf } from '../../../../metadata/settings/setting-values.ts';
+import type { Broker } from '../../broker.ts';
+import { addressText, advertisedText, type Endpoint } from '../../endpoints.ts';
 import {
   findBaseSetting,
   findSetting,
@@ -10,11 +10,11 @@ import {
   SETTINGS,
   synonymsOfTopic,
   type Setting,
-} from '../../settings/catalog.js';
-import { EffectiveSettings, Source, type Synonym } from '../../settings/effective-settings.js';
-import { HEARTBEATS_PER_SESSION } from '../../shell.js';
-import { defaultReplicationFactor, runningBrokers } from './brokers.js';
-import { asInJava, TYPES, type DescribedSetting } from './topic-configs.js';
+} from '../../settings/catalog.ts';
+import { EffectiveSettings, Source, type Synonym } from '../../settings/effective-settings.ts';
+import { HEARTBEATS_PER_SESSION } from '../../shell.ts';
+import { defaultReplicationFactor, runningBrokers } from './brokers.ts';
+import { asInJava, TYPES, type DescribedSetting } from './topic-configs.ts';
 
 export interface BrokerSetting {
   /** Kafka's name. */

@@ -1,11 +1,11 @@
 /** The brokers that clients can reach, and which of them coordinates a group or a transaction. */
-import type { BrokerInfo } from '../../../../metadata/model.js';
-import type { CoordinatorKind } from '../../../../metadata/settings/resource-settings.js';
-import type { Broker } from '../../broker.js';
-import { isServing } from '../../../../metadata/coordinator-choice.js';
-import { advertisedText, parseAddress, type Address } from '../../endpoints.js';
-import { refusesLikeKafka } from '../../findings/findings.js';
-import type { RequestContext } from './handler.js';
+import type { BrokerInfo } from '../../../../metadata/model.ts';
+import type { CoordinatorKind } from '../../../../metadata/settings/resource-settings.ts';
+import type { Broker } from '../../broker.ts';
+import { isServing } from '../../../../metadata/coordinator-choice.ts';
+import { advertisedText, parseAddress, type Address } from '../../endpoints.ts';
+import { refusesLikeKafka } from '../../findings/findings.ts';
+import type { RequestContext } from './handler.ts';
 
 /**
  * Whether the request must get NOT_COORDINATOR. Call this after the checks of ACLs. Without `strict`, every broker

@@ -1,22 +1,22 @@
 /** The resources that have settings: topics, brokers and groups. */
-import type { ResponseOf } from '../../../protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.js';
-import type { alterConfigs } from '../../../protocol/schemas/administration.js';
-import type { ConfigChange } from '../../../../metadata/model.js';
-import { isList } from '../../../../metadata/settings/setting-values.js';
-import { TOPIC_SETTINGS } from '../../../../metadata/settings/topic-settings.js';
-import { withHint } from '../../findings/error-hints.js';
-import { refusesLikeKafka } from '../../findings/findings.js';
-import type { Access } from '../../security/access.js';
-import { changeGroupSettings } from './alter-settings.js';
-import { changeBrokerSettings, isListOfBrokers } from './broker-changes.js';
-import type { Exchange, RequestContext } from './handler.js';
-import { mapConcurrently } from './map-concurrently.js';
-import { invalidRequest, outcomeOf, type Outcome } from './outcome.js';
-import { splitRepeated } from './repeated-entries.js';
-import { refuseChanges, refuseConflict } from './setting-checks.js';
-import { TOPIC_NAME } from './topics.js';
-import { invalidName } from './kafka-messages.js';
+import type { ResponseOf } from '../../../protocol/api.ts';
+import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.ts';
+import type { alterConfigs } from '../../../protocol/schemas/administration.ts';
+import type { ConfigChange } from '../../../../metadata/model.ts';
+import { isList } from '../../../../metadata/settings/setting-values.ts';
+import { TOPIC_SETTINGS } from '../../../../metadata/settings/topic-settings.ts';
+import { withHint } from '../../findings/error-hints.ts';
+import { refusesLikeKafka } from '../../findings/findings.ts';
+import type { Access } from '../../security/access.ts';
+import { changeGroupSettings } from './alter-settings.ts';
+import { changeBrokerSettings, isListOfBrokers } from './broker-changes.ts';
+import type { Exchange, RequestContext } from './handler.ts';
+import { mapConcurrently } from './map-concurrently.ts';
+import { invalidRequest, outcomeOf, type Outcome } from './outcome.ts';
+import { splitRepeated } from './repeated-entries.ts';
+import { refuseChanges, refuseConflict } from './setting-checks.ts';
+import { TOPIC_NAME } from './topics.ts';
+import { invalidName } from './kafka-messages.ts';
 
 type Altered = ResponseOf<typeof alterConfigs>['responses'][number];
 

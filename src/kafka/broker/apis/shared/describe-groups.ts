@@ -1,9 +1,9 @@
 /** What the APIs that describe consumer, share and streams groups have in common. */
-import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.js';
-import type { GroupDescription } from '../../../../metadata/groups/queries.js';
-import { callGroups, refuseGroup, withOperations } from './groups.js';
-import type { RequestContext } from './handler.js';
-import { mapConcurrently } from './map-concurrently.js';
+import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.ts';
+import type { GroupDescription } from '../../../../metadata/groups/queries.ts';
+import { callGroups, refuseGroup, withOperations } from './groups.ts';
+import type { RequestContext } from './handler.ts';
+import { mapConcurrently } from './map-concurrently.ts';
 
 interface Refused {
   readonly groupId: string;

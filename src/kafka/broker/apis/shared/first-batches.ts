@@ -2,20 +2,20 @@
  * The first batch of a transaction in a partition. The metadata must confirm that the transaction has the partition, or
  * no marker would ever end it there (KIP-890).
  */
-import { must } from '../../../../base/errors/assert.js';
-import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.js';
-import type { RequestHeader } from '../../../protocol/frames.js';
-import { readHeader, type BatchHeader } from '../../../protocol/record-batch.js';
-import { idOf } from '../../../../metadata/transactions/pending-offsets.js';
-import type { DescribedTransaction } from '../../../../metadata/transactions/queries.js';
-import { isSameProducer, type TransactionPartition } from '../../../../metadata/transactions/transaction.js';
-import { refusesLikeKafka } from '../../findings/findings.js';
-import type { PartitionLog } from '../../log/partition-log.js';
-import type { Replica } from '../../replication/replica.js';
-import type { RequestContext } from './handler.js';
-import { indexByPartition } from './partition-index.js';
-import { onceEach } from './repeated-entries.js';
-import { addToTransaction, type Producer } from './transactions.js';
+import { must } from '../../../../base/errors/assert.ts';
+import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.ts';
+import type { RequestHeader } from '../../../protocol/frames.ts';
+import { readHeader, type BatchHeader } from '../../../protocol/record-batch.ts';
+import { idOf } from '../../../../metadata/transactions/pending-offsets.ts';
+import type { DescribedTransaction } from '../../../../metadata/transactions/queries.ts';
+import { isSameProducer, type TransactionPartition } from '../../../../metadata/transactions/transaction.ts';
+import { refusesLikeKafka } from '../../findings/findings.ts';
+import type { PartitionLog } from '../../log/partition-log.ts';
+import type { Replica } from '../../replication/replica.ts';
+import type { RequestContext } from './handler.ts';
+import { indexByPartition } from './partition-index.ts';
+import { onceEach } from './repeated-entries.ts';
+import { addToTransaction, type Producer } from './transactions.ts';
 
 /** The versions of Produce that know TRANSACTION_ABORTABLE, and in which the leader adds the partition (KIP-890). */
 const KNOWS_ABORTABLE = 11;

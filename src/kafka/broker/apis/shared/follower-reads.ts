@@ -2,12 +2,12 @@
  * Chooses the replica that serves a consumer (KIP-392). Any replica does, but the leader may redirect the consumer to a
  * follower in its rack.
  */
-import type { RequestOf } from '../../../protocol/api.js';
-import type { fetch } from '../../../protocol/schemas/records.js';
-import type { Broker } from '../../broker.js';
-import { isServing } from '../../../../metadata/coordinator-choice.js';
-import type { Replica } from '../../replication/replica.js';
-import type { RequestContext } from './handler.js';
+import type { RequestOf } from '../../../protocol/api.ts';
+import type { fetch } from '../../../protocol/schemas/records.ts';
+import type { Broker } from '../../broker.ts';
+import { isServing } from '../../../../metadata/coordinator-choice.ts';
+import type { Replica } from '../../replication/replica.ts';
+import type { RequestContext } from './handler.ts';
 
 export const NAMES_RACK = 11;
 

@@ -1,7 +1,7 @@
 /** Describes the settings of groups, and checks changes of them as Kafka does. */
-import type { AlterSettings } from '../../../../metadata/settings/resource-settings.js';
-import type { Broker } from '../../broker.js';
-import { refusesLikeKafka } from '../../findings/findings.js';
+import type { AlterSettings } from '../../../../metadata/settings/resource-settings.ts';
+import type { Broker } from '../../broker.ts';
+import { refusesLikeKafka } from '../../findings/findings.ts';
 import {
   boundsOf,
   canonicalGroupText,
@@ -9,10 +9,10 @@ import {
   ownText,
   synonymOf,
   usualText,
-} from '../../settings/group-settings.js';
-import { Source, type Synonym } from '../../settings/effective-settings.js';
-import type { RequestContext } from './handler.js';
-import { TYPES, type DescribedSetting } from './topic-configs.js';
+} from '../../settings/group-settings.ts';
+import { Source, type Synonym } from '../../settings/effective-settings.ts';
+import type { RequestContext } from './handler.ts';
+import { TYPES, type DescribedSetting } from './topic-configs.ts';
 
 /** Null: the changes are valid. */
 export function refuseGroupChanges(context: RequestContext, data: AlterSettings): string | null {

@@ -1,14 +1,14 @@
 /** Calls to the consumer groups in the metadata, with Kafka's error codes. */
-import type { ErrorValue } from '../../../../base/errors/errors.js';
-import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.js';
-import type { Assignment } from '../../../../metadata/groups/assignors.js';
-import type { GroupListing } from '../../../../metadata/groups/queries.js';
-import type { GroupValue } from '../../../../metadata/store/broker-calls.js';
-import type { GroupApi } from '../../../../metadata/store/group-calls.js';
-import type { Broker } from '../../broker.js';
-import { refusesLikeKafka } from '../../findings/findings.js';
-import { isWrongCoordinator } from './brokers.js';
-import type { RequestContext } from './handler.js';
+import type { ErrorValue } from '../../../../base/errors/errors.ts';
+import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.ts';
+import type { Assignment } from '../../../../metadata/groups/assignors.ts';
+import type { GroupListing } from '../../../../metadata/groups/queries.ts';
+import type { GroupValue } from '../../../../metadata/store/broker-calls.ts';
+import type { GroupApi } from '../../../../metadata/store/group-calls.ts';
+import type { Broker } from '../../broker.ts';
+import { refusesLikeKafka } from '../../findings/findings.ts';
+import { isWrongCoordinator } from './brokers.ts';
+import type { RequestContext } from './handler.ts';
 
 const ERRORS: Readonly<Partial<Record<ErrorValue['code'], ErrorNumber>>> = {
   UnknownMember: ErrorCode.UNKNOWN_MEMBER_ID,

@@ -1,9 +1,9 @@
 /** The interface that every API handler implements. */
-import type { Api, RequestOf, ResponseOf } from '../../../protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.js';
-import type { RequestHeader } from '../../../protocol/frames.js';
-import type { Broker } from '../../broker.js';
-import type { Access } from '../../security/access.js';
+import type { Api, RequestOf, ResponseOf } from '../../../protocol/api.ts';
+import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.ts';
+import type { RequestHeader } from '../../../protocol/frames.ts';
+import type { Broker } from '../../broker.ts';
+import type { Access } from '../../security/access.ts';
 
 export interface RequestContext {
   readonly broker: Broker;

@@ -2,8 +2,8 @@
  * Kafka's error messages for topic requests. Programs match them, so they are part of the protocol. ZooKeeper-based
  * releases word some of them differently.
  */
-import { ErrorCode } from '../../../protocol/error-codes.js';
-import type { Release } from '../../../protocol/releases.js';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { Release } from '../../../protocol/releases.ts';
 
 const MAX_NAME_LENGTH = 249;
 

@@ -1,8 +1,8 @@
 /** Tells a client who leads a partition now, so that it needs no Metadata request (KIP-951). */
-import type { Broker } from '../../broker.js';
-import { kafkaEpochOf } from '../../log/partition-state.js';
-import { addressOf, runningBrokers } from './brokers.js';
-import type { RequestContext } from './handler.js';
+import type { Broker } from '../../broker.ts';
+import { kafkaEpochOf } from '../../log/partition-state.ts';
+import { addressOf, runningBrokers } from './brokers.ts';
+import type { RequestContext } from './handler.ts';
 
 export interface CurrentLeader {
   readonly leaderId: number;

@@ -2,9 +2,9 @@
  * Generates group member ids, and maps members back to their clients. As in Kafka, a member id begins with the client
  * id.
  */
-import type { GroupMemberDescription } from '../../../../metadata/groups/queries.js';
-import type { Broker } from '../../broker.js';
-import type { RequestContext } from './handler.js';
+import type { GroupMemberDescription } from '../../../../metadata/groups/queries.ts';
+import type { Broker } from '../../broker.ts';
+import type { RequestContext } from './handler.ts';
 
 type Client = NonNullable<GroupMemberDescription['client']>;
 

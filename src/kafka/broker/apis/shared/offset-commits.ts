@@ -1,16 +1,16 @@
 /** Reads the offsets of a commit, with or without a transaction. */
-import type { RequestOf, ResponseOf } from '../../../protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.js';
-import { NO_UUID } from '../../../protocol/fields.js';
-import type { offsetCommit } from '../../../protocol/schemas/groups.js';
-import type { CommittedOffset } from '../../../../metadata/groups/offsets.js';
-import type { RefusedOffset } from '../../../../metadata/groups/operations.js';
-import { partitionId, type TopicInfo } from '../../../../metadata/model.js';
-import type { Broker } from '../../broker.js';
-import { brokerSetting } from '../../settings/catalog.js';
-import { indexByPartition } from './partition-index.js';
-import { onceEach } from './repeated-entries.js';
-import { findTopic, type NamedTopic } from './topics.js';
+import type { RequestOf, ResponseOf } from '../../../protocol/api.ts';
+import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.ts';
+import { NO_UUID } from '../../../protocol/fields.ts';
+import type { offsetCommit } from '../../../protocol/schemas/groups.ts';
+import type { CommittedOffset } from '../../../../metadata/groups/offsets.ts';
+import type { RefusedOffset } from '../../../../metadata/groups/operations.ts';
+import { partitionId, type TopicInfo } from '../../../../metadata/model.ts';
+import type { Broker } from '../../broker.ts';
+import { brokerSetting } from '../../settings/catalog.ts';
+import { indexByPartition } from './partition-index.ts';
+import { onceEach } from './repeated-entries.ts';
+import { findTopic, type NamedTopic } from './topics.ts';
 
 type Committing = Omit<RequestOf<typeof offsetCommit>['topics'][number]['partitions'][number], 'commitTimestamp'>;
 

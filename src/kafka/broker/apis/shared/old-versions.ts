@@ -1,10 +1,10 @@
 /**
  * The versions that Kafka 4 has removed (KIP-896). Older clients still send them, so only strict brokers refuse them.
  */
-import type { Api } from '../../../protocol/api.js';
-import type { Release } from '../../../protocol/releases.js';
-import { refusesLikeKafka } from '../../findings/findings.js';
-import type { RequestContext } from './handler.js';
+import type { Api } from '../../../protocol/api.ts';
+import type { Release } from '../../../protocol/releases.ts';
+import { refusesLikeKafka } from '../../findings/findings.ts';
+import type { RequestContext } from './handler.ts';
 
 const OLDEST_IN_KAFKA: Readonly<Partial<Record<string, number>>> = {
   Produce: 3,

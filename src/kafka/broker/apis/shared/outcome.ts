@@ -1,7 +1,7 @@
 /** The result of a change of the metadata, with Kafka's error code. */
-import type { ErrorValue } from '../../../../base/errors/errors.js';
-import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.js';
-import type { StoreResult } from '../../../../metadata/store/broker-calls.js';
+import type { ErrorValue } from '../../../../base/errors/errors.ts';
+import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.ts';
+import type { StoreResult } from '../../../../metadata/store/broker-calls.ts';
 
 export interface Outcome {
   readonly errorCode: ErrorNumber;

@@ -1,10 +1,10 @@
 /** Limits the partitions that Kafka requests create, since a few bytes can ask for more than a broker can hold. */
-import { ErrorCode } from '../../../protocol/error-codes.js';
-import { listPartitionsOf } from '../../../../metadata/image.js';
-import type { ViewImage } from '../../../../metadata/watching/view-image.js';
-import type { Broker } from '../../broker.js';
-import type { StoreResult } from '../../../../metadata/store/broker-calls.js';
-import type { Outcome } from './outcome.js';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import { listPartitionsOf } from '../../../../metadata/image.ts';
+import type { ViewImage } from '../../../../metadata/watching/view-image.ts';
+import type { Broker } from '../../broker.ts';
+import type { StoreResult } from '../../../../metadata/store/broker-calls.ts';
+import type { Outcome } from './outcome.ts';
 
 export const MAX_REQUEST_PARTITIONS = 10_000;
 export const MAX_CLUSTER_PARTITIONS = 30_000;

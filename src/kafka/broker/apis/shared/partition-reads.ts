@@ -2,24 +2,24 @@
  * What one partition adds to the response to a Fetch. It is planned from the index, and read only when the response is
  * due.
  */
-import { must } from '../../../../base/errors/assert.js';
-import type { ResponseOf } from '../../../protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.js';
-import { batchesIn, countRecords, endOfBatches, gapBatch, readHeader } from '../../../protocol/record-batch.js';
-import type { fetch } from '../../../protocol/schemas/records.js';
-import { skipCleared } from '../../shortcuts/cleared-offsets.js';
-import type { WantedPartition } from '../../fetch-sessions.js';
-import { refusesLikeKafka } from '../../findings/findings.js';
-import { foldEmptyBatches } from '../../log/folded-batches.js';
-import type { EpochEnd, LogExtent, PartitionLog } from '../../log/partition-log.js';
-import { endOfEpoch } from '../../replication/leadership.js';
-import type { Replica } from '../../replication/replica.js';
-import { Operation } from '../../security/access-rules.js';
-import { mayReadFollowers, preferredReplica, type FetchContext } from './follower-reads.js';
-import type { RequestContext } from './handler.js';
-import { currentLeaderOf } from './leader-hints.js';
-import { findLeaderReplicaIn, findTopic } from './topics.js';
-import { READ_RATE } from '../../client-quotas.js';
+import { must } from '../../../../base/errors/assert.ts';
+import type { ResponseOf } from '../../../protocol/api.ts';
+import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.ts';
+import { batchesIn, countRecords, endOfBatches, gapBatch, readHeader } from '../../../protocol/record-batch.ts';
+import type { fetch } from '../../../protocol/schemas/records.ts';
+import { skipCleared } from '../../shortcuts/cleared-offsets.ts';
+import type { WantedPartition } from '../../fetch-sessions.ts';
+import { refusesLikeKafka } from '../../findings/findings.ts';
+import { foldEmptyBatches } from '../../log/folded-batches.ts';
+import type { EpochEnd, LogExtent, PartitionLog } from '../../log/partition-log.ts';
+import { endOfEpoch } from '../../replication/leadership.ts';
+import type { Replica } from '../../replication/replica.ts';
+import { Operation } from '../../security/access-rules.ts';
+import { mayReadFollowers, preferredReplica, type FetchContext } from './follower-reads.ts';
+import type { RequestContext } from './handler.ts';
+import { currentLeaderOf } from './leader-hints.ts';
+import { findLeaderReplicaIn, findTopic } from './topics.ts';
+import { READ_RATE } from '../../client-quotas.ts';
 
 export type PartitionResponse = ResponseOf<typeof fetch>['responses'][number]['partitions'][number];
 

@@ -1,8 +1,8 @@
 /** Reports why a member says that it joins or leaves. */
-import type { Broker } from '../../broker.js';
-import type { GivenReason } from '../../findings/given-reasons.js';
-import { truncateString } from '../../findings/truncate-string.js';
-import type { NamedMember } from './groups.js';
+import type { Broker } from '../../broker.ts';
+import type { GivenReason } from '../../findings/given-reasons.ts';
+import { truncateString } from '../../findings/truncate-string.ts';
+import type { NamedMember } from './groups.ts';
 
 /** Call this before the metadata write, so that the reason's timestamp is never later than its effect. */
 export function noteReason(

@@ -1,7 +1,7 @@
 /** Deduplicates the entries of a request, so that repeating a name does not multiply the response. */
-import { refusesLikeKafka } from '../../findings/findings.js';
-import type { RequestContext } from './handler.js';
-import { invalidRequest } from './outcome.js';
+import { refusesLikeKafka } from '../../findings/findings.ts';
+import type { RequestContext } from './handler.ts';
+import { invalidRequest } from './outcome.ts';
 
 export const LISTED_TWICE = invalidRequest('The entry is listed more than once in the request.');
 

@@ -2,21 +2,21 @@
  * Checks the settings that a client gives a topic: by the rules of the metadata, and then by the narrower ones of the
  * release.
  */
-import { ErrorCode } from '../../../protocol/error-codes.js';
-import type { Release } from '../../../protocol/releases.js';
-import { InputReader } from '../../../../metadata/input-reader.js';
-import { defaultTopicConfig, type ConfigChange, type TopicConfig } from '../../../../metadata/model.js';
-import { canonicalText, type ValueRule } from '../../../../metadata/settings/setting-values.js';
-import { conflictIn } from '../../../../metadata/settings/topic-config-rules.js';
-import { alterConfig, settingText } from '../../../../metadata/settings/topic-config.js';
-import { TOPIC_SETTINGS } from '../../../../metadata/settings/topic-settings.js';
-import { NEWEST_RULES } from '../../../../base/versions/rules.js';
-import { withHint } from '../../findings/error-hints.js';
-import { refusesLikeKafka } from '../../findings/findings.js';
-import type { RequestContext } from './handler.js';
-import { invalidRequest, type Outcome } from './outcome.js';
-import { onceEach } from './repeated-entries.js';
-import { invalidValue } from './setting-messages.js';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { Release } from '../../../protocol/releases.ts';
+import { InputReader } from '../../../../metadata/input-reader.ts';
+import { defaultTopicConfig, type ConfigChange, type TopicConfig } from '../../../../metadata/model.ts';
+import { canonicalText, type ValueRule } from '../../../../metadata/settings/setting-values.ts';
+import { conflictIn } from '../../../../metadata/settings/topic-config-rules.ts';
+import { alterConfig, settingText } from '../../../../metadata/settings/topic-config.ts';
+import { TOPIC_SETTINGS } from '../../../../metadata/settings/topic-settings.ts';
+import { NEWEST_RULES } from '../../../../base/versions/rules.ts';
+import { withHint } from '../../findings/error-hints.ts';
+import { refusesLikeKafka } from '../../findings/findings.ts';
+import type { RequestContext } from './handler.ts';
+import { invalidRequest, type Outcome } from './outcome.ts';
+import { onceEach } from './repeated-entries.ts';
+import { invalidValue } from './setting-messages.ts';
 
 const MIN_SEGMENT_BYTES = 1024n * 1024n;
 const MAX_SHOWN_NAME = 200;

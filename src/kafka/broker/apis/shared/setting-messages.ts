@@ -1,13 +1,13 @@
 /** The messages with which Kafka refuses the value of a setting. */
-import type { Release } from '../../../protocol/releases.js';
+import type { Release } from '../../../protocol/releases.ts';
 import {
   canonicalText,
   elementsOf,
   MAX_INT,
   MAX_LONG,
   type ValueRule,
-} from '../../../../metadata/settings/setting-values.js';
-import { asInJava } from './topic-configs.js';
+} from '../../../../metadata/settings/setting-values.ts';
+import { asInJava } from './topic-configs.ts';
 
 /** The maximum length of a value quoted in a message, since a response can repeat it for many resources. */
 const MAX_SHOWN = 500;

@@ -1,13 +1,13 @@
 /**
  * Validates the parts of a StreamsGroupHeartbeat that need no group state, in Kafka's order and with Kafka's messages.
  */
-import type { RequestOf } from '../../../protocol/api.js';
-import { ErrorCode } from '../../../protocol/error-codes.js';
-import type { streamsGroupHeartbeat } from '../../../protocol/schemas/streams-groups.js';
-import type { Subtopology, Topology } from '../../../../metadata/groups/streams/model.js';
-import { invalidRequest, type Outcome } from './outcome.js';
-import { INTERNAL_TOPICS } from '../../../protocol/internal-topics.js';
-import { TOPIC_NAME } from './topics.js';
+import type { RequestOf } from '../../../protocol/api.ts';
+import { ErrorCode } from '../../../protocol/error-codes.ts';
+import type { streamsGroupHeartbeat } from '../../../protocol/schemas/streams-groups.ts';
+import type { Subtopology, Topology } from '../../../../metadata/groups/streams/model.ts';
+import { invalidRequest, type Outcome } from './outcome.ts';
+import { INTERNAL_TOPICS } from '../../../protocol/internal-topics.ts';
+import { TOPIC_NAME } from './topics.ts';
 
 type Request = RequestOf<typeof streamsGroupHeartbeat>;
 type GivenTopology = NonNullable<Request['topology']>;

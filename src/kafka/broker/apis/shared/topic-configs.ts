@@ -1,12 +1,12 @@
 /** All settings of a topic in the form that clients expect, with the source of each value. */
-import { must } from '../../../../base/errors/assert.js';
-import { releaseOf, type Release } from '../../../protocol/releases.js';
-import { changedSettingsOf } from '../../../../metadata/settings/kafka-settings.js';
-import type { TopicConfig } from '../../../../metadata/model.js';
-import type { ValueRule } from '../../../../metadata/settings/setting-values.js';
-import { TOPIC_SETTINGS } from '../../../../metadata/settings/topic-settings.js';
-import { SETTINGS, synonymsOfTopic } from '../../settings/catalog.js';
-import { Source, SET_FOR_CLUSTER, type EffectiveSettings, type Synonym } from '../../settings/effective-settings.js';
+import { must } from '../../../../base/errors/assert.ts';
+import { releaseOf, type Release } from '../../../protocol/releases.ts';
+import { changedSettingsOf } from '../../../../metadata/settings/kafka-settings.ts';
+import type { TopicConfig } from '../../../../metadata/model.ts';
+import type { ValueRule } from '../../../../metadata/settings/setting-values.ts';
+import { TOPIC_SETTINGS } from '../../../../metadata/settings/topic-settings.ts';
+import { SETTINGS, synonymsOfTopic } from '../../settings/catalog.ts';
+import { Source, SET_FOR_CLUSTER, type EffectiveSettings, type Synonym } from '../../settings/effective-settings.ts';
 
 type Defaults = Pick<EffectiveSettings, 'topicDefaults' | 'topicSources'> & { readonly release?: Release };
 

@@ -1,19 +1,19 @@
 /** Finds and describes the topics and partitions of a request. Newer versions name a topic by its id. */
-import type { ResponseOf } from '../../../protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.js';
-import { NO_UUID } from '../../../protocol/fields.js';
-import type { metadata } from '../../../protocol/schemas/cluster.js';
-import type { TopicRecord } from '../../../../metadata/image.js';
-import type { PartitionInfo, TopicInfo } from '../../../../metadata/model.js';
-import type { Broker } from '../../broker.js';
-import { kafkaEpochOf } from '../../log/partition-state.js';
-import type { Leadership } from '../../replication/leadership.js';
-import type { Replica } from '../../replication/replica.js';
-import type { Access } from '../../security/access.js';
-import type { RequestContext } from './handler.js';
-import type { Outcome } from './outcome.js';
-import { OFFSETS_TOPIC, OFFSETS_TOPIC_ID, OFFSETS_TOPIC_USE_KEY } from '../../../../metadata/offsets-topic/state.js';
-import { invalidName, standardError, wrongReplicas } from './kafka-messages.js';
+import type { ResponseOf } from '../../../protocol/api.ts';
+import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.ts';
+import { NO_UUID } from '../../../protocol/fields.ts';
+import type { metadata } from '../../../protocol/schemas/cluster.ts';
+import type { TopicRecord } from '../../../../metadata/image.ts';
+import type { PartitionInfo, TopicInfo } from '../../../../metadata/model.ts';
+import type { Broker } from '../../broker.ts';
+import { kafkaEpochOf } from '../../log/partition-state.ts';
+import type { Leadership } from '../../replication/leadership.ts';
+import type { Replica } from '../../replication/replica.ts';
+import type { Access } from '../../security/access.ts';
+import type { RequestContext } from './handler.ts';
+import type { Outcome } from './outcome.ts';
+import { OFFSETS_TOPIC, OFFSETS_TOPIC_ID, OFFSETS_TOPIC_USE_KEY } from '../../../../metadata/offsets-topic/state.ts';
+import { invalidName, standardError, wrongReplicas } from './kafka-messages.ts';
 
 export interface NamedTopic {
   readonly name: string;

@@ -1,19 +1,19 @@
 /** Calls to the transactions in the metadata, with Kafka's error codes. */
-import type { ErrorValue } from '../../../../base/errors/errors.js';
-import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.js';
-import { initProducerId } from '../../../protocol/schemas/records.js';
-import { addOffsetsToTxn, addPartitionsToTxn, endTxn } from '../../../protocol/schemas/transactions.js';
+import type { ErrorValue } from '../../../../base/errors/errors.ts';
+import { ErrorCode, type ErrorNumber } from '../../../protocol/error-codes.ts';
+import { initProducerId } from '../../../protocol/schemas/records.ts';
+import { addOffsetsToTxn, addPartitionsToTxn, endTxn } from '../../../protocol/schemas/transactions.ts';
 import type {
   AddToTransaction,
   BegunTransaction,
   TransactionOperationData,
   TransactionOperationValue,
-} from '../../../../metadata/transactions/operations.js';
-import type { DescribedTransaction } from '../../../../metadata/transactions/queries.js';
-import type { ProducerEpoch } from '../../../../metadata/transactions/transaction.js';
-import type { Broker } from '../../broker.js';
-import { isWrongCoordinator } from './brokers.js';
-import type { RequestContext } from './handler.js';
+} from '../../../../metadata/transactions/operations.ts';
+import type { DescribedTransaction } from '../../../../metadata/transactions/queries.ts';
+import type { ProducerEpoch } from '../../../../metadata/transactions/transaction.ts';
+import type { Broker } from '../../broker.ts';
+import { isWrongCoordinator } from './brokers.ts';
+import type { RequestContext } from './handler.ts';
 
 const ERRORS: Readonly<Partial<Record<ErrorValue['code'], ErrorNumber>>> = {
   ProducerFenced: ErrorCode.PRODUCER_FENCED,

@@ -1,7 +1,7 @@
 /** Whether one Avro schema reads the data of another, by the rules of resolution in Avro's specification. */
-import { Undecidable, type Incompatibility } from '../format.js';
-import { MAX_COMPARISONS, MAX_DEPTH } from '../limits.js';
-import { isNamed, nameOf, splitName, type AvroType, type EnumType, type NamedType, type RecordType } from './types.js';
+import { Undecidable, type Incompatibility } from '../format.ts';
+import { MAX_COMPARISONS, MAX_DEPTH } from '../limits.ts';
+import { isNamed, nameOf, splitName, type AvroType, type EnumType, type NamedType, type RecordType } from './types.ts';
 
 /** For each reader type, the other writer types that it can read. */
 const PROMOTIONS: Readonly<Record<string, readonly string[]>> = {

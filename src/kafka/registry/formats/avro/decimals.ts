@@ -1,6 +1,6 @@
 /** Converts Avro decimals to and from strings such as "12.50". Their bytes are an integer in two's complement. */
-import { isInt, Numeral } from '../json-text.js';
-import type { AvroType } from './types.js';
+import { isInt, Numeral } from '../json-text.ts';
+import type { AvroType } from './types.ts';
 
 /** Longer decimals stay bytes, since formatting takes superlinear time in the number of digits. */
 const MAX_BYTES = 128;

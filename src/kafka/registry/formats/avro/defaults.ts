@@ -1,9 +1,9 @@
 /** The defaults of fields: whether they have their types, and how Java spells their numbers. */
-import { parseJson } from '../../../../base/text/exact-json.js';
-import type { ValidationError } from '../format.js';
-import { isFields, Numeral, type Json } from '../json-text.js';
-import { MAX_DEPTH } from '../limits.js';
-import { isInteger, NOT_FINITE, type AvroType, type Field } from './types.js';
+import { parseJson } from '../../../../base/text/exact-json.ts';
+import type { ValidationError } from '../format.ts';
+import { isFields, Numeral, type Json } from '../json-text.ts';
+import { MAX_DEPTH } from '../limits.ts';
+import { isInteger, NOT_FINITE, type AvroType, type Field } from './types.ts';
 
 const isFloating = ({ typeName }: AvroType): boolean => typeName === 'float' || typeName === 'double';
 

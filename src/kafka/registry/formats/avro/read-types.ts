@@ -2,10 +2,10 @@
  * Reads the types of Avro schemas as Apache Avro for Java does, but continues after an error that leaves the data
  * readable.
  */
-import { InvalidSchema, type ValidationError } from '../format.js';
-import { isInt, isFields, Numeral, readJson, type Json, type Fields } from '../json-text.js';
-import { findDefaultValidationErrors, readDefault } from './defaults.js';
-import { definitionKey } from './text.js';
+import { InvalidSchema, type ValidationError } from '../format.ts';
+import { isInt, isFields, Numeral, readJson, type Json, type Fields } from '../json-text.ts';
+import { findDefaultValidationErrors, readDefault } from './defaults.ts';
+import { definitionKey } from './text.ts';
 import {
   isNamed,
   nameOf,
@@ -15,7 +15,7 @@ import {
   type Field,
   type Named,
   type NamedType,
-} from './types.js';
+} from './types.ts';
 
 const KEYWORDS = ['type', 'name', 'namespace', 'doc', 'aliases', 'fields', 'symbols', 'size', 'items', 'values'];
 const FIELD_KEYWORDS = ['name', 'type', 'doc', 'default', 'order', 'aliases'];

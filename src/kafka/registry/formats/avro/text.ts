@@ -1,11 +1,11 @@
 /** Writes an Avro schema as Confluent's registry stores it, and as the keys by which schemas are compared. */
-import { parseJson, writeJson } from '../../../../base/text/exact-json.js';
-import { InvalidSchema } from '../format.js';
-import { isFields, Numeral, printJson, sortKeys, type Json, type Fields } from '../json-text.js';
-import { MAX_DEPTH } from '../limits.js';
-import { isDecimal } from './decimals.js';
-import { normalizeDefault, spellDouble } from './defaults.js';
-import { isNamed, splitName, type AvroType, type Field, type NamedType } from './types.js';
+import { parseJson, writeJson } from '../../../../base/text/exact-json.ts';
+import { InvalidSchema } from '../format.ts';
+import { isFields, Numeral, printJson, sortKeys, type Json, type Fields } from '../json-text.ts';
+import { MAX_DEPTH } from '../limits.ts';
+import { isDecimal } from './decimals.ts';
+import { normalizeDefault, spellDouble } from './defaults.ts';
+import { isNamed, splitName, type AvroType, type Field, type NamedType } from './types.ts';
 
 /**
  * In a key, a named type within another is only named. A loose key is not changed by storing or normalizing, and a bare

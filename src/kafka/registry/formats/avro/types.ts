@@ -1,5 +1,5 @@
 /** The types of an Avro schema. Named types can form cycles. */
-import type { Json, Fields } from '../json-text.js';
+import type { Json, Fields } from '../json-text.ts';
 
 export const PRIMITIVES = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'] as const;
 

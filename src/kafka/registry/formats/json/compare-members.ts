@@ -2,9 +2,9 @@
  * Compares the members of objects and arrays. A content model is open if it allows any undeclared member, closed if it
  * allows none, and partially open if they must fit a schema.
  */
-import { finding, type Findings, type Pair } from './compare-values.js';
-import { toRegExp } from './patterns.js';
-import { isAnything, type Shape } from './shape.js';
+import { finding, type Findings, type Pair } from './compare-values.ts';
+import { toRegExp } from './patterns.ts';
+import { isAnything, type Shape } from './shape.ts';
 
 const quote = (name: string): string => JSON.stringify(name.slice(0, 100));
 

@@ -1,8 +1,8 @@
 /** Compares the bounds and the listed values of two shapes of the same kind. */
 import { validate } from '@cfworker/json-schema';
-import type { Incompatibility } from '../format.js';
-import { BOUNDS } from './rule.js';
-import type { Shape } from './shape.js';
+import type { Incompatibility } from '../format.ts';
+import { BOUNDS } from './rule.ts';
+import type { Shape } from './shape.ts';
 
 /** No finding means that the change is allowed. */
 export type Findings = readonly Incompatibility[];

@@ -1,8 +1,8 @@
 /** Finds the changes that Confluent's registry forbids. It compares shapes of the same kind, keyword by keyword. */
-import type { Incompatibility } from '../format.js';
-import { printJson } from '../json-text.js';
-import { MAX_FINDINGS } from '../limits.js';
-import { compareArrays, compareObjects } from './compare-members.js';
+import type { Incompatibility } from '../format.ts';
+import { printJson } from '../json-text.ts';
+import { MAX_FINDINGS } from '../limits.ts';
+import { compareArrays, compareObjects } from './compare-members.ts';
 import {
   compareBounds,
   compareEnums,
@@ -10,9 +10,9 @@ import {
   compareStrings,
   finding,
   type Findings,
-} from './compare-values.js';
-import { Verdicts } from './pairs.js';
-import { isAnything, isCombination, type Shape } from './shape.js';
+} from './compare-values.ts';
+import { Verdicts } from './pairs.ts';
+import { isAnything, isCombination, type Shape } from './shape.ts';
 
 const NONE: Findings = [];
 

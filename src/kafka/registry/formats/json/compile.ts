@@ -2,12 +2,12 @@
  * Compiles a schema and its references into rules. Keywords that violate the draft are omitted. URLs are only names
  * here, and are never fetched.
  */
-import { isObject } from '../../../../base/input/objects.js';
-import { InvalidSchema } from '../format.js';
-import { MAX_DEPTH, MAX_STEP_LENGTH, MAX_URL_LENGTH } from '../limits.js';
-import { findDraft, readKeywords, type Draft } from './keywords.js';
-import { own, type Named, type Rule } from './rule.js';
-import { toRule } from './to-rule.js';
+import { isObject } from '../../../../base/input/objects.ts';
+import { InvalidSchema } from '../format.ts';
+import { MAX_DEPTH, MAX_STEP_LENGTH, MAX_URL_LENGTH } from '../limits.ts';
+import { findDraft, readKeywords, type Draft } from './keywords.ts';
+import { own, type Named, type Rule } from './rule.ts';
+import { toRule } from './to-rule.ts';
 
 /** The draft that Confluent assumes without `$schema`. */
 const DEFAULT_DRAFT = 7;

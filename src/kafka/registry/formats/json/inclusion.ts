@@ -3,10 +3,10 @@
  * is harmless. False means that it is not proven. As in Confluent, `oneOf` counts as `anyOf`, and a default replaces a
  * value.
  */
-import { isMultiple } from './compare-values.js';
-import { Verdicts } from './pairs.js';
-import { acceptsAll, acceptsNothing, ANYTHING, BOUNDS, keyOf, own, unwrap, type Rule } from './rule.js';
-import { Sameness } from './sameness.js';
+import { isMultiple } from './compare-values.ts';
+import { Verdicts } from './pairs.ts';
+import { acceptsAll, acceptsNothing, ANYTHING, BOUNDS, keyOf, own, unwrap, type Rule } from './rule.ts';
+import { Sameness } from './sameness.ts';
 
 const ALL_TYPES = ['null', 'boolean', 'object', 'array', 'number', 'string'];
 

@@ -1,7 +1,7 @@
 /** The keywords of JSON Schema: in which drafts each exists, and what its value must be. */
-import { isObject } from '../../../../base/input/objects.js';
-import { isPattern } from './patterns.js';
-import { BOUNDS, type Named } from './rule.js';
+import { isObject } from '../../../../base/input/objects.ts';
+import { isPattern } from './patterns.ts';
+import { BOUNDS, type Named } from './rule.ts';
 
 export type Draft = 4 | 6 | 7 | 2019 | 2020;
 

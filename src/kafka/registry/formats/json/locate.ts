@@ -1,6 +1,6 @@
 /** Finds the target of a `$ref` where Confluent's registry finds it. That is not always where the drafts say. */
-import { isFields, type Json, type Fields } from '../json-text.js';
-import { MAX_STEP_LENGTH, MAX_URL_LENGTH } from '../limits.js';
+import { isFields, type Json, type Fields } from '../json-text.ts';
+import { MAX_STEP_LENGTH, MAX_URL_LENGTH } from '../limits.ts';
 
 /** Confluent reads the drafts 2019-09 and 2020-12 alike, and with another library than the older ones. */
 export type Dialect = 4 | 6 | 7 | 'modern';

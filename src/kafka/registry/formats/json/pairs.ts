@@ -1,6 +1,6 @@
 /** Caches the results for pairs of subschemas, breaks the cycles of recursive schemas, and limits the work. */
-import { Undecidable } from '../format.js';
-import { MAX_COMPARISON_DEPTH, MAX_COMPARISONS } from '../limits.js';
+import { Undecidable } from '../format.ts';
+import { MAX_COMPARISON_DEPTH, MAX_COMPARISONS } from '../limits.ts';
 
 /** A value for each pair. */
 export class PairMap<Part, Value> {

@@ -1,17 +1,17 @@
 /** JSON Schema as a format of the registry. */
 import { isUtf8 } from 'node:buffer';
 import { Validator, type OutputUnit, type SchemaObject } from '@cfworker/json-schema';
-import { must } from '../../../../base/errors/assert.js';
-import { parseJson, writeJson } from '../../../../base/text/exact-json.js';
-import { Undecidable, InvalidData } from '../format.js';
-import type { ValidationError, Incompatibility, ParsedSchema, SchemaSource } from '../format.js';
-import { findExcess, isFields, Numeral, printJson, readJson, type Json } from '../json-text.js';
-import { findIncompatibilities } from './compatibility.js';
-import { compile, type Compiled } from './compile.js';
-import { isIncluded } from './inclusion.js';
-import { runBounded } from './patterns.js';
-import { readShapes, type Shapes } from './read-shapes.js';
-import { schemaOfRule } from './rule-schema.js';
+import { must } from '../../../../base/errors/assert.ts';
+import { parseJson, writeJson } from '../../../../base/text/exact-json.ts';
+import { Undecidable, InvalidData } from '../format.ts';
+import type { ValidationError, Incompatibility, ParsedSchema, SchemaSource } from '../format.ts';
+import { findExcess, isFields, Numeral, printJson, readJson, type Json } from '../json-text.ts';
+import { findIncompatibilities } from './compatibility.ts';
+import { compile, type Compiled } from './compile.ts';
+import { isIncluded } from './inclusion.ts';
+import { runBounded } from './patterns.ts';
+import { readShapes, type Shapes } from './read-shapes.ts';
+import { schemaOfRule } from './rule-schema.ts';
 
 const LOST_VALUES = { errorType: 'TYPE_CHANGED', description: 'The reader may refuse values that the writer allows.' };
 

@@ -1,6 +1,6 @@
 /** A schema's regular expressions. They are untrusted, and some were written for Java. */
 import { createContext, Script, type Context } from 'node:vm';
-import { MAX_PATTERN_TIME_MS } from '../limits.js';
+import { MAX_PATTERN_TIME_MS } from '../limits.ts';
 
 /** Flags inside a pattern, and the `+` of a possessive quantifier. */
 const ONLY_IN_JAVA = /\(\?[a-zA-Z-]+\)|(?<=\(\?)[a-zA-Z-]+(?=:)|(?<=[+*?}])\+/g;

@@ -2,13 +2,13 @@
  * Turns a schema into shapes, and records what Confluent's registry would refuse. Like Confluent, it reads only the
  * parts that are used.
  */
-import { must } from '../../../../base/errors/assert.js';
-import { isInt, isFields, Numeral, printJson, type Json, type Fields } from '../json-text.js';
-import { MAX_STEP_LENGTH } from '../limits.js';
-import { isUri, Locator, type Place } from './locate.js';
-import { isJavaPattern } from './patterns.js';
-import { BOUNDS } from './rule.js';
-import { flatten, implied, join, merge, type Kind, type Shape } from './shape.js';
+import { must } from '../../../../base/errors/assert.ts';
+import { isInt, isFields, Numeral, printJson, type Json, type Fields } from '../json-text.ts';
+import { MAX_STEP_LENGTH } from '../limits.ts';
+import { isUri, Locator, type Place } from './locate.ts';
+import { isJavaPattern } from './patterns.ts';
+import { BOUNDS } from './rule.ts';
+import { flatten, implied, join, merge, type Kind, type Shape } from './shape.ts';
 
 export interface Shapes {
   readonly shape: Shape;

@@ -1,6 +1,6 @@
 /** Writes a rule for the validator, which accepts cycles only through `$ref`. Every cycle of rules has an `allOf`. */
 import type { Schema } from '@cfworker/json-schema';
-import { keywordsOf, WITH_NAMED_RULES, WITH_ONE_RULE, type Rule } from './rule.js';
+import { keywordsOf, WITH_NAMED_RULES, WITH_ONE_RULE, type Rule } from './rule.ts';
 
 export function schemaOfRule(root: Rule): Schema {
   const numbers = new Map<Rule, number>();

@@ -3,7 +3,7 @@
  * target, so rules can form cycles. A rule has either `allOf`, or `anyOf`, or `oneOf`, or the other keywords. Only
  * `unevaluatedProperties` and `unevaluatedItems` can stand beside `allOf`.
  */
-import { printJson, readJson } from '../json-text.js';
+import { printJson, readJson } from '../json-text.ts';
 
 export const BOUNDS = {
   number: ['maximum', 'minimum', 'exclusiveMaximum', 'exclusiveMinimum'],

@@ -1,8 +1,8 @@
 /**
  * Finds out whether two rules are the same, with everything that they refer to. That needs no knowledge of keywords.
  */
-import { PairMap } from './pairs.js';
-import { keyOf, keywordsOf, unwrap, WITH_NAMED_RULES, WITH_ONE_RULE, WITH_RULE_LIST, type Rule } from './rule.js';
+import { PairMap } from './pairs.ts';
+import { keyOf, keywordsOf, unwrap, WITH_NAMED_RULES, WITH_ONE_RULE, WITH_RULE_LIST, type Rule } from './rule.ts';
 
 interface Outline {
   /** Everything but the subschemas. */

@@ -2,8 +2,8 @@
  * A schema as Confluent's registry sees it when it compares two. A shape has one kind, so a schema with keywords of
  * several kinds, such as `type` and `enum`, is an `allOf` of several shapes.
  */
-import type { Json } from '../json-text.js';
-import type { Bound } from './rule.js';
+import type { Json } from '../json-text.ts';
+import type { Bound } from './rule.ts';
 
 export type Combination = 'allOf' | 'anyOf' | 'oneOf';
 /** `any`: an object without keywords that count. `unknown`: the target of a `$ref` that is not at hand. */

@@ -1,8 +1,8 @@
 /** Turns the keywords of one schema into a rule, which removes the differences between the drafts. */
-import type { Draft } from './keywords.js';
-import { forUnicodeMode } from './patterns.js';
-import { acceptsAll, BOUNDS, keyOf, WITH_NAMED_RULES, WITH_ONE_RULE, WITH_RULE_LIST } from './rule.js';
-import type { Named, Rule } from './rule.js';
+import type { Draft } from './keywords.ts';
+import { forUnicodeMode } from './patterns.ts';
+import { acceptsAll, BOUNDS, keyOf, WITH_NAMED_RULES, WITH_ONE_RULE, WITH_RULE_LIST } from './rule.ts';
+import type { Named, Rule } from './rule.ts';
 
 export interface Parts {
   readonly keywords: ReadonlyMap<string, unknown>;

@@ -1,8 +1,8 @@
 /** The files that a schema can import without a reference. Clients have them too, and do not register them. */
 import protobuf from 'protobufjs';
 import descriptor from 'protobufjs/ext/descriptor.js';
-import type { ProtoFile } from './file.js';
-import { readText } from './read-text.js';
+import type { ProtoFile } from './file.ts';
+import { readText } from './read-text.ts';
 
 export const DESCRIPTOR_PATH = 'google/protobuf/descriptor.proto';
 export const META_PATH = 'confluent/meta.proto';

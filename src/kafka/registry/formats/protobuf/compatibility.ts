@@ -1,9 +1,9 @@
 /** Finds the changes between two Protobuf files that Confluent counts as incompatible. */
-import { Undecidable, type Incompatibility } from '../format.js';
-import { MAX_COMPARISONS } from '../limits.js';
-import type { LinkedFile } from './link.js';
-import { SCALARS } from './scalars.js';
-import { findMapFields, type LinkedField, type MessageType } from './types.js';
+import { Undecidable, type Incompatibility } from '../format.ts';
+import { MAX_COMPARISONS } from '../limits.ts';
+import type { LinkedFile } from './link.ts';
+import { SCALARS } from './scalars.ts';
+import { findMapFields, type LinkedField, type MessageType } from './types.ts';
 
 interface Pair<Side> {
   readonly reader: Side;

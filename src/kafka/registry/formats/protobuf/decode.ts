@@ -3,10 +3,10 @@
  * number of values, and they would put names from an untrusted schema into code.
  */
 import protobuf from 'protobufjs';
-import { InvalidData } from '../format.js';
-import { MAX_DECODED_VALUES, MAX_DEPTH } from '../limits.js';
-import { GROUP_END, GROUP_START, shortenFloat, WITH_LENGTH, type Scalar } from './scalars.js';
-import { findMapFields, wireTypeOf, type LinkedField, type MessageType } from './types.js';
+import { InvalidData } from '../format.ts';
+import { MAX_DECODED_VALUES, MAX_DEPTH } from '../limits.ts';
+import { GROUP_END, GROUP_START, shortenFloat, WITH_LENGTH, type Scalar } from './scalars.ts';
+import { findMapFields, wireTypeOf, type LinkedField, type MessageType } from './types.ts';
 
 /** The fields that were read. A later part of the bytes can still add to them, or replace them. */
 interface Draft {

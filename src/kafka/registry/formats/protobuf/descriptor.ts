@@ -1,7 +1,7 @@
 /** The bytes of a FileDescriptorProto, and the parts of it that the registry uses. Options stay bytes here. */
 import protobuf from 'protobufjs';
-import { InvalidSchema } from '../format.js';
-import { describeDescriptors } from './built-in.js';
+import { InvalidSchema } from '../format.ts';
+import { describeDescriptors } from './built-in.ts';
 
 export interface Described {
   readonly name?: string;

@@ -1,11 +1,11 @@
 /** Turns plain data into the bytes of a message. It refuses what does not fit, where protobufjs would convert it. */
 import { types } from 'node:util';
 import protobuf from 'protobufjs';
-import { InvalidData } from '../format.js';
-import { MAX_DEPTH } from '../limits.js';
-import { MAX_FIELD_NUMBER } from './file.js';
-import { GROUP_END, WITH_LENGTH, type Scalar } from './scalars.js';
-import { findMapFields, wireTypeOf, type LinkedField, type MessageType } from './types.js';
+import { InvalidData } from '../format.ts';
+import { MAX_DEPTH } from '../limits.ts';
+import { MAX_FIELD_NUMBER } from './file.ts';
+import { GROUP_END, WITH_LENGTH, type Scalar } from './scalars.ts';
+import { findMapFields, wireTypeOf, type LinkedField, type MessageType } from './types.ts';
 
 interface Scope {
   readonly writer: protobuf.Writer;

@@ -1,13 +1,13 @@
 /** Turns a descriptor into a `ProtoFile`. */
-import { InvalidSchema } from '../format.js';
-import { EDITIONS, LABELS, TYPE_CODES, VISIBILITIES } from './descriptor.js';
-import type * as described from './descriptor.js';
-import { isMapEntry, sortBy } from './file.js';
-import type { Container, Declaration, Enum, Field, Import, Message, Option, ProtoFile, Range } from './file.js';
-import type { Service, TypeDeclaration } from './file.js';
-import { isWord, quote, unquote } from './literals.js';
-import type { OptionKind } from './options.js';
-import { SCALARS } from './scalars.js';
+import { InvalidSchema } from '../format.ts';
+import { EDITIONS, LABELS, TYPE_CODES, VISIBILITIES } from './descriptor.ts';
+import type * as described from './descriptor.ts';
+import { isMapEntry, sortBy } from './file.ts';
+import type { Container, Declaration, Enum, Field, Import, Message, Option, ProtoFile, Range } from './file.ts';
+import type { Service, TypeDeclaration } from './file.ts';
+import { isWord, quote, unquote } from './literals.ts';
+import type { OptionKind } from './options.ts';
+import { SCALARS } from './scalars.ts';
 
 export type ReadOptions = (kind: OptionKind, bytes: Uint8Array | undefined) => Option[];
 

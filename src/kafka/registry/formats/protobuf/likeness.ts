@@ -3,12 +3,12 @@
  * are grouped, whether a map is folded, and the order and spelling of options and imports.
  */
 import { createHash } from 'node:crypto';
-import { encodeDescriptor } from './descriptor.js';
-import { extensionsOf, sortBy, splitName, type OptionValue } from './file.js';
-import type { LinkedFile } from './link.js';
-import { isQuoted, quote, readFloat, readInteger, unquote } from './literals.js';
-import type { Scope } from './scope.js';
-import { toDescriptor, type WriteOptions } from './to-descriptor.js';
+import { encodeDescriptor } from './descriptor.ts';
+import { extensionsOf, sortBy, splitName, type OptionValue } from './file.ts';
+import type { LinkedFile } from './link.ts';
+import { isQuoted, quote, readFloat, readInteger, unquote } from './literals.ts';
+import type { Scope } from './scope.ts';
+import { toDescriptor, type WriteOptions } from './to-descriptor.ts';
 
 const digest = (text: string): string => createHash('sha256').update(text).digest('base64');
 

@@ -1,9 +1,9 @@
 /** Resolves the names of types in a file and in its imports. As in Confluent, each sees the types of all the others. */
-import { extensionsOf, findLiteral, isMapEntry, membersOf } from './file.js';
-import type { Container, Enum, Field, Message, Option, ProtoFile } from './file.js';
-import { isScalar, WITH_LENGTH } from './scalars.js';
-import { Scope } from './scope.js';
-import { wireTypeOf, type LinkedField, type MessageType } from './types.js';
+import { extensionsOf, findLiteral, isMapEntry, membersOf } from './file.ts';
+import type { Container, Enum, Field, Message, Option, ProtoFile } from './file.ts';
+import { isScalar, WITH_LENGTH } from './scalars.ts';
+import { Scope } from './scope.ts';
+import { wireTypeOf, type LinkedField, type MessageType } from './types.ts';
 
 export interface LinkedFile {
   readonly file: ProtoFile;

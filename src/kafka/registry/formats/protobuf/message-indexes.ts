@@ -3,9 +3,9 @@
  * level of nesting. All are zigzag varints. A single 0 stands for the first message.
  */
 import protobuf from 'protobufjs';
-import { InvalidData } from '../format.js';
-import type { LinkedFile } from './link.js';
-import type { MessageType } from './types.js';
+import { InvalidData } from '../format.ts';
+import type { LinkedFile } from './link.ts';
+import type { MessageType } from './types.ts';
 
 type Indexed = Pick<LinkedFile, 'messages' | 'scope'>;
 

@@ -1,8 +1,8 @@
 /** Confluent's normal form of options. They are sorted, and the parts of one declared option are put together. */
-import { itemsOf, membersOf, sortBy, splitName, type Field, type Option, type OptionValue } from './file.js';
-import { readFloat, readInteger } from './literals.js';
-import { shortenFloat } from './scalars.js';
-import type { Scope } from './scope.js';
+import { itemsOf, membersOf, sortBy, splitName, type Field, type Option, type OptionValue } from './file.ts';
+import { readFloat, readInteger } from './literals.ts';
+import { shortenFloat } from './scalars.ts';
+import type { Scope } from './scope.ts';
 
 let layout: Intl.NumberFormat | undefined;
 

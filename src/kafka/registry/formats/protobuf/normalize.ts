@@ -1,12 +1,12 @@
 /** Confluent's normal form of a file: names are complete, maps are folded, and what has no order is sorted. */
-import { emptyMessage, extensionsOf, isMapEntry, sortBy } from './file.js';
-import type { Container, Declaration, Enum, Field, Message, ProtoFile, Range, Service } from './file.js';
-import type { TypeDeclaration } from './file.js';
-import type { LinkedFile } from './link.js';
-import { spellDefault } from './literals.js';
-import { normalizeOptions } from './normalize-options.js';
-import type { Scope } from './scope.js';
-import { findEntryFields } from './types.js';
+import { emptyMessage, extensionsOf, isMapEntry, sortBy } from './file.ts';
+import type { Container, Declaration, Enum, Field, Message, ProtoFile, Range, Service } from './file.ts';
+import type { TypeDeclaration } from './file.ts';
+import type { LinkedFile } from './link.ts';
+import { spellDefault } from './literals.ts';
+import { normalizeOptions } from './normalize-options.ts';
+import type { Scope } from './scope.ts';
+import { findEntryFields } from './types.ts';
 
 export function normalize({ file, scope }: LinkedFile): ProtoFile {
   const imports = new Map(file.imports.map((entry) => [`${entry.modifier} ${entry.path}`, entry]));

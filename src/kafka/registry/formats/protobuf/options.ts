@@ -2,16 +2,16 @@
  * Options between their text and their bytes. In a descriptor they are a message such as `FieldOptions`, and a custom
  * option is an extension of it.
  */
-import { InvalidData } from '../format.js';
-import { MAX_DEPTH } from '../limits.js';
-import { DESCRIPTOR_PATH, findBuiltIn, META_PATH } from './built-in.js';
-import { decodeMessage } from './decode.js';
-import { encodeMessage } from './encode.js';
-import { itemsOf, membersOf, type Option, type OptionValue, type ProtoFile } from './file.js';
-import { link } from './link.js';
-import { isQuoted, quote, readFloat, readInteger, unquote, writeNumber } from './literals.js';
-import type { Scope } from './scope.js';
-import { findMapFields, type LinkedField, type MessageType } from './types.js';
+import { InvalidData } from '../format.ts';
+import { MAX_DEPTH } from '../limits.ts';
+import { DESCRIPTOR_PATH, findBuiltIn, META_PATH } from './built-in.ts';
+import { decodeMessage } from './decode.ts';
+import { encodeMessage } from './encode.ts';
+import { itemsOf, membersOf, type Option, type OptionValue, type ProtoFile } from './file.ts';
+import { link } from './link.ts';
+import { isQuoted, quote, readFloat, readInteger, unquote, writeNumber } from './literals.ts';
+import type { Scope } from './scope.ts';
+import { findMapFields, type LinkedField, type MessageType } from './types.ts';
 
 export type OptionKind = 'File' | 'Message' | 'Field' | 'Oneof' | 'Enum' | 'EnumValue' | 'Service' | 'Method';
 

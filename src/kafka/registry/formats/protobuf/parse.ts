@@ -6,23 +6,23 @@ import {
   type Incompatibility,
   type ParsedSchema,
   type SchemaSource,
-} from '../format.js';
-import { BUILT_IN_PATHS, findBuiltIn } from './built-in.js';
-import { findIncompatibilities } from './compatibility.js';
-import { decodeMessage } from './decode.js';
-import { decodeDescriptor, encodeDescriptor } from './descriptor.js';
-import { encodeMessage } from './encode.js';
-import type { Message, Option, ProtoFile } from './file.js';
-import { findValidationErrors } from './validation.js';
-import { fromDescriptor, type ReadOptions } from './from-descriptor.js';
-import { likenessOf } from './likeness.js';
-import { link, type LinkedFile } from './link.js';
-import { readIndexes, writeIndexes } from './message-indexes.js';
-import { normalize } from './normalize.js';
-import { decodeKeptOptions, decodeOptions, encodeOptions } from './options.js';
-import { print } from './print.js';
-import { readText } from './read-text.js';
-import { toDescriptor } from './to-descriptor.js';
+} from '../format.ts';
+import { BUILT_IN_PATHS, findBuiltIn } from './built-in.ts';
+import { findIncompatibilities } from './compatibility.ts';
+import { decodeMessage } from './decode.ts';
+import { decodeDescriptor, encodeDescriptor } from './descriptor.ts';
+import { encodeMessage } from './encode.ts';
+import type { Message, Option, ProtoFile } from './file.ts';
+import { findValidationErrors } from './validation.ts';
+import { fromDescriptor, type ReadOptions } from './from-descriptor.ts';
+import { likenessOf } from './likeness.ts';
+import { link, type LinkedFile } from './link.ts';
+import { readIndexes, writeIndexes } from './message-indexes.ts';
+import { normalize } from './normalize.ts';
+import { decodeKeptOptions, decodeOptions, encodeOptions } from './options.ts';
+import { print } from './print.ts';
+import { readText } from './read-text.ts';
+import { toDescriptor } from './to-descriptor.ts';
 
 export function parseProtobuf(source: SchemaSource): ParsedSchema {
   return new ProtobufSchema(source);

@@ -1,10 +1,10 @@
 /** Writes a file as .proto text, in Confluent's layout: two spaces per level, and declarations grouped by kind. */
-import { InvalidSchema } from '../format.js';
-import { MAX_PROTOBUF_TEXT_LENGTH } from '../limits.js';
-import { isEdition, MAX_FIELD_NUMBER, sortBy } from './file.js';
-import type { Container, Enum, Field, Message, Method, Option, OptionValue, ProtoFile, Range } from './file.js';
-import type { Service, TypeDeclaration } from './file.js';
-import { isQuoted, quoteLoosely, readLoosely, spellDefault } from './literals.js';
+import { InvalidSchema } from '../format.ts';
+import { MAX_PROTOBUF_TEXT_LENGTH } from '../limits.ts';
+import { isEdition, MAX_FIELD_NUMBER, sortBy } from './file.ts';
+import type { Container, Enum, Field, Message, Method, Option, OptionValue, ProtoFile, Range } from './file.ts';
+import type { Service, TypeDeclaration } from './file.ts';
+import { isQuoted, quoteLoosely, readLoosely, spellDefault } from './literals.ts';
 
 /** A nested list is indented by one level. */
 type Lines = readonly (string | Lines)[];

@@ -1,8 +1,8 @@
 /** Reads the options of .proto text. Their literals stay as they were written. */
-import { MAX_PROTOBUF_NAME_LENGTH } from '../limits.js';
-import { toMembers, type Option, type OptionValue } from './file.js';
-import { isQuoted, isWord } from './literals.js';
-import type { Tokens } from './tokens.js';
+import { MAX_PROTOBUF_NAME_LENGTH } from '../limits.ts';
+import { toMembers, type Option, type OptionValue } from './file.ts';
+import { isQuoted, isWord } from './literals.ts';
+import type { Tokens } from './tokens.ts';
 
 /** Reads what follows the word `option`. */
 export function readOption(tokens: Tokens): Option {

@@ -1,11 +1,11 @@
 /** Reads .proto text. It takes what protoc takes, and also what only the laxer parser of Confluent's registry does. */
-import type { ValidationError } from '../format.js';
-import { MAX_PROTOBUF_NAME_LENGTH } from '../limits.js';
-import { emptyMessage, entryNameOf, isEdition, MAX_FIELD_NUMBER } from './file.js';
-import type { Enum, Extend, Field, Import, Message, Method, Option, ProtoFile, Range, Service } from './file.js';
-import { isQuoted, readInteger, readLoosely } from './literals.js';
-import { readBrackets, readOption } from './read-options.js';
-import { Tokens } from './tokens.js';
+import type { ValidationError } from '../format.ts';
+import { MAX_PROTOBUF_NAME_LENGTH } from '../limits.ts';
+import { emptyMessage, entryNameOf, isEdition, MAX_FIELD_NUMBER } from './file.ts';
+import type { Enum, Extend, Field, Import, Message, Method, Option, ProtoFile, Range, Service } from './file.ts';
+import { isQuoted, readInteger, readLoosely } from './literals.ts';
+import { readBrackets, readOption } from './read-options.ts';
+import { Tokens } from './tokens.ts';
 
 /** A file or a message while it is read. */
 type Draft = { -readonly [Key in keyof Message]: Message[Key] extends readonly (infer Item)[] ? Item[] : Message[Key] };

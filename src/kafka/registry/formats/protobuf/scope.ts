@@ -1,9 +1,9 @@
 /** The tree of declared names. A name is looked up from the innermost scope outwards. */
-import { InvalidSchema } from '../format.js';
-import { MAX_DEPTH, MAX_PROTOBUF_NAME_LENGTH } from '../limits.js';
-import type { Field } from './file.js';
-import { isScalar } from './scalars.js';
-import type { EnumType, MessageType } from './types.js';
+import { InvalidSchema } from '../format.ts';
+import { MAX_DEPTH, MAX_PROTOBUF_NAME_LENGTH } from '../limits.ts';
+import type { Field } from './file.ts';
+import { isScalar } from './scalars.ts';
+import type { EnumType, MessageType } from './types.ts';
 
 export class Scope {
   readonly fullName: string;

@@ -1,13 +1,13 @@
 /** Turns a linked file into a descriptor, in which all names of types are complete. */
-import { EDITIONS, LABELS, TYPE_CODES, VISIBILITIES } from './descriptor.js';
-import type * as described from './descriptor.js';
-import { extensionsOf, findLiteral, isEdition, jsonNameOf } from './file.js';
-import type { Declaration, Enum, Field, Import, Message, Option, Range, Service, TypeDeclaration } from './file.js';
-import type { LinkedFile } from './link.js';
-import { isQuoted, quote, readFloat, readInteger, unquote, writeNumber } from './literals.js';
-import type { OptionKind } from './options.js';
-import { isScalar, SCALARS, shortenFloat } from './scalars.js';
-import type { Scope } from './scope.js';
+import { EDITIONS, LABELS, TYPE_CODES, VISIBILITIES } from './descriptor.ts';
+import type * as described from './descriptor.ts';
+import { extensionsOf, findLiteral, isEdition, jsonNameOf } from './file.ts';
+import type { Declaration, Enum, Field, Import, Message, Option, Range, Service, TypeDeclaration } from './file.ts';
+import type { LinkedFile } from './link.ts';
+import { isQuoted, quote, readFloat, readInteger, unquote, writeNumber } from './literals.ts';
+import type { OptionKind } from './options.ts';
+import { isScalar, SCALARS, shortenFloat } from './scalars.ts';
+import type { Scope } from './scope.ts';
 
 export type WriteOptions = (kind: OptionKind, options: readonly Option[], scope: Scope) => Uint8Array;
 

@@ -1,7 +1,7 @@
 /** Splits .proto text into words, strings and symbols, and collects the recoverable errors. */
-import { InvalidSchema, type ValidationError } from '../format.js';
-import { MAX_DEPTH, MAX_PROTOBUF_NAME_LENGTH } from '../limits.js';
-import { isQuoted, isWord } from './literals.js';
+import { InvalidSchema, type ValidationError } from '../format.ts';
+import { MAX_DEPTH, MAX_PROTOBUF_NAME_LENGTH } from '../limits.ts';
+import { isQuoted, isWord } from './literals.ts';
 
 const GAP = /\s+|\/\/[^\n]*|\/\*[^]*?\*\//y;
 const TOKEN = /"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'|[\w.-]+(?:(?<=[eE])\+\d+)?|\/(?!\*)|[{}[\]()<>=:;,]|$/y;

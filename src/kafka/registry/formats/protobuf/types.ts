@@ -1,6 +1,6 @@
 /** The types of a file and of its imports once they are linked: a field holds its type, not the name of it. */
-import type { Enum, Field, Message, ProtoFile } from './file.js';
-import { GROUP_START, SCALARS, VARINT, WITH_LENGTH, type Scalar } from './scalars.js';
+import type { Enum, Field, Message, ProtoFile } from './file.ts';
+import { GROUP_START, SCALARS, VARINT, WITH_LENGTH, type Scalar } from './scalars.ts';
 
 export interface EnumType {
   readonly kind: 'enum';

@@ -1,12 +1,12 @@
 /** Finds what is wrong with a linked file. Confluent's registry checks little of it, unless `validateFields` is set. */
-import type { ValidationError } from '../format.js';
-import { extensionsOf, findLiteral, isMapEntry, MAX_FIELD_NUMBER } from './file.js';
-import type { Container, Field, Message, ProtoFile } from './file.js';
-import type { LinkedFile } from './link.js';
-import { isQuoted, spellDefault } from './literals.js';
-import { isScalar } from './scalars.js';
-import type { Scope } from './scope.js';
-import { findEntryFields } from './types.js';
+import type { ValidationError } from '../format.ts';
+import { extensionsOf, findLiteral, isMapEntry, MAX_FIELD_NUMBER } from './file.ts';
+import type { Container, Field, Message, ProtoFile } from './file.ts';
+import type { LinkedFile } from './link.ts';
+import { isQuoted, spellDefault } from './literals.ts';
+import { isScalar } from './scalars.ts';
+import type { Scope } from './scope.ts';
+import { findEntryFields } from './types.ts';
 
 type FindFile = (path: string) => ProtoFile | undefined;
 
