@@ -57,6 +57,19 @@ transactions('partitions and offsets are committed together, and once', () => {
   assert.equal(metadata.accept('add_to_transaction', { ...producer, partitions }), { number: 2, timeoutMs: 1_000 });
 });
 
+transactions('an end with the number of an earlier transaction is refused, but not under rules 18', () => {
+  for (const rules of [18, NEWEST_RULES]) {
+    const { metadata, producer } = begin(rules);
+    const end = { ...producer, commits: true, unusedProducerId: 71, number: 1 };
+    metadata.accept('add_offsets_to_transaction', { ...producer, groupId: 'g', offsets });
+    metadata.accept('end_transaction', end);
+    metadata.accept('complete_transaction', { transactionalId: ID, number: 1 });
+    metadata.accept('add_offsets_to_transaction', { ...producer, groupId: 'g', offsets });
+    if (rules === 18) assert.is((metadata.accept('end_transaction', end) as EndingTransaction).number, 2);
+    else assert.is(metadata.reject('end_transaction', end), 'InvalidTransaction');
+  }
+});
+
 transactions('an aborted transaction leaves no offsets', () => {
   const { metadata, producer } = begin();
   metadata.accept('add_offsets_to_transaction', { ...producer, groupId: 'g', offsets });

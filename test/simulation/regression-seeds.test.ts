@@ -69,6 +69,14 @@ const REGRESSIONS: readonly Regression[] = [
     text: 'configuration.voters.length === 0 ?',
     replacement: 'false ?',
   },
+  {
+    name: 'the late proposal of an EndTxn does not commit the next transaction of an older client',
+    seed: 2_056_000_160,
+    check: 'transactions are whole',
+    file: 'kafka/broker/apis/end-txn',
+    text: 'if (raisesEpoch)',
+    replacement: 'if (true)',
+  },
 ];
 
 const test = suite('regression seeds');

@@ -33,6 +33,7 @@ const VERSIONS = [
   'A clear ignores the order of settings and never moves the modification time of a topic back, and heartbeats return assignments sorted by topic id.',
   'A write to a broker, topic or partition can have a condition.',
   'The modification time of a topic grows with each change, and a reassignment waits only for the replicas that it adds, unless the list shrinks.',
+  'The end of a transaction can name its number, so that a late one does not end the next transaction.',
 ] as const;
 
 /** The version that introduced each rule. Those that begin with `kafka` replace an earlier rule with Kafka 4.4's. */
@@ -104,6 +105,7 @@ export const RULES = {
   conditionalWrites: 17,
   growingTopicTimes: 18,
   kafkaReassignmentEnds: 18,
+  numberedTransactionEnds: 19,
 } as const;
 
 export type RuleName = keyof typeof RULES;

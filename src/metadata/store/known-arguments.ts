@@ -372,6 +372,7 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
     ...PRODUCER,
     commits: null,
     raisesEpoch: null,
+    number: null,
     unusedProducerId: null,
   }),
   abort_late_transaction: shape<OperationData['abort_late_transaction']>({ transactionalId: null, number: null }),

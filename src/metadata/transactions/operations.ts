@@ -59,6 +59,8 @@ export interface EndTransaction extends ByProducer {
   commits: boolean;
   /** The producer gets its next epoch with each transaction (KIP-890). Default: false. */
   raisesEpoch?: boolean;
+  /** Since rules version 19. InvalidTransaction unless the producer's newest transaction has this number. */
+  number?: number;
   /** An id that no producer has had. */
   unusedProducerId: number;
 }

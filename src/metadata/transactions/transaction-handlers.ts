@@ -197,6 +197,7 @@ function endTransaction(draft: ImageDraft, input: InputReader, { timestamp }: Op
   const producer = readProducer(input, draft.rules);
   const commits = input.flag('commits');
   const raisesEpoch = input.flag('raisesEpoch');
+  const number = readEndedNumber(draft, input);
   const unusedProducerId = input.integer('unusedProducerId', 0, Number.MAX_SAFE_INTEGER);
   if (input.problem !== undefined) return malformed(input.problem);
   const known = findTransaction(draft, producer.transactionalId);
@@ -204,7 +205,7 @@ function endTransaction(draft: ImageDraft, input: InputReader, { timestamp }: Op
   const state = commits ? 'PrepareCommit' : 'PrepareAbort';
   const hasEnded = raisesEpoch ? isEpochBefore(draft, known, producer) : isSameProducer(producer, known);
   if (hasEnded && hasOutcome(known, state)) return { value: endingOf(draft, known) };
-  const refusal = refuseEnder(draft, known, producer, hasEnded) ?? refuseEnd(known, raisesEpoch && !commits);
+  const refusal = refuseEnder(draft, known, producer, hasEnded) ?? refuseEnd(known, number, raisesEpoch && !commits);
   if (refusal !== undefined) return refusal;
   if (commits) commitOffsets(draft, known, timestamp);
   const ended = changeTransaction(draft, known, (next) => {
@@ -218,6 +219,12 @@ function endTransaction(draft: ImageDraft, input: InputReader, { timestamp }: Op
     next.modifiedAt = timestamp;
   });
   return { value: endingOf(draft, ended) };
+}
+
+/** Null: whichever transaction is open. */
+function readEndedNumber({ rules }: ImageDraft, input: InputReader): number | null {
+  const isNumbered = has(rules, 'numberedTransactionEnds') && input.has('number');
+  return isNumbered ? input.integer('number', 0, Number.MAX_SAFE_INTEGER) : null;
 }
 
 function hasOutcome(known: Transaction, state: TransactionState): boolean {
@@ -263,7 +270,9 @@ function commitOffsets(draft: ImageDraft, transaction: Transaction, timestamp: n
  * `mayBeEmpty`: with per-transaction epoch bumps, a client may abort before it has written anything, to get the next
  * epoch.
  */
-function refuseEnd(known: Transaction, mayBeEmpty: boolean): Refusal {
+function refuseEnd(known: Transaction, number: number | null, mayBeEmpty: boolean): Refusal {
+  if (number !== null && number !== known.number)
+    return rejected('InvalidTransaction', `Transaction ${number} of "${known.transactionalId}" is not open.`);
   if (known.state === 'Ongoing' || (mayBeEmpty && !isEnding(known))) return undefined;
   return rejected('InvalidTransaction', `Transactional id "${known.transactionalId}" has no open transaction.`);
 }

@@ -2,6 +2,7 @@
  * EndTxn: responds once the available partitions have the outcome, so that a consumer that reads afterwards sees it.
  * As in Kafka, it does not wait for the others.
  */
+import type { DescribedTransaction } from '../../../metadata/transactions/queries.ts';
 import { ErrorCode } from '../../protocol/error-codes.ts';
 import { endTxn } from '../../protocol/schemas/transactions.ts';
 import { Operation } from '../security/access-rules.ts';
@@ -30,16 +31,25 @@ export const endTxnHandler = defineHandler({
     const data = { transactionalId, producerId, producerEpoch, commits, raisesEpoch, unusedProducerId };
     // While markers are missing, Kafka tells the client to retry any further EndTxn.
     const stalledEpoch = broker.transactionEnds.stalledEpoch(transactionalId);
-    proposeToTransaction(exchange, { type: 'end_transaction', data }, (errorCode, ending) => {
-      const isHidden = broker.options.strict && raisesEpoch && WRONG_PRODUCER.includes(errorCode);
-      const isTooEarly = stalledEpoch !== undefined && (errorCode === ErrorCode.INVALID_TXN_STATE || isHidden);
-      if (ending === null) respond({ errorCode: isTooEarly ? ErrorCode.CONCURRENT_TRANSACTIONS : errorCode });
-      else if (broker.options.strict && ending.isOpen && ending.producerEpoch === stalledEpoch)
-        respond({ errorCode: ErrorCode.CONCURRENT_TRANSACTIONS });
-      else {
-        const next = { producerId: ending.producerId, producerEpoch: ending.producerEpoch };
-        broker.transactionEnds.finish(transactionalId, ending, () => respond({ errorCode, ...next }));
-      }
+    const end = (named: { readonly number?: number }): void => {
+      proposeToTransaction(exchange, { type: 'end_transaction', data: { ...data, ...named } }, (errorCode, ending) => {
+        const isHidden = broker.options.strict && raisesEpoch && WRONG_PRODUCER.includes(errorCode);
+        const isTooEarly = stalledEpoch !== undefined && (errorCode === ErrorCode.INVALID_TXN_STATE || isHidden);
+        if (ending === null) respond({ errorCode: isTooEarly ? ErrorCode.CONCURRENT_TRANSACTIONS : errorCode });
+        else if (broker.options.strict && ending.isOpen && ending.producerEpoch === stalledEpoch)
+          respond({ errorCode: ErrorCode.CONCURRENT_TRANSACTIONS });
+        else {
+          const next = { producerId: ending.producerId, producerEpoch: ending.producerEpoch };
+          broker.transactionEnds.finish(transactionalId, ending, () => respond({ errorCode, ...next }));
+        }
+      });
+    };
+    if (raisesEpoch) return end({});
+    // The epoch does not tell the transactions of an older client apart. A proposal may be applied after the client has
+    // retried elsewhere and begun its next transaction, so it names the one that is open now.
+    broker.shell.callStore('query', [{ type: 'get_transaction', transactionalId }], (result) => {
+      if ('error' in result) respond({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE });
+      else end({ number: (result.value.value as DescribedTransaction | undefined)?.number ?? 0 });
     });
   },
 });

@@ -2,6 +2,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readTransactions } from '../../../../src/kafka/broker/apis/shared/transactions.ts';
+import { addPartitionsToTxn } from '../../../../src/kafka/protocol/schemas/transactions.ts';
+import type { DescribedTransaction } from '../../../../src/metadata/transactions/queries.ts';
 import type { Cluster } from '../../../../src/index.ts';
 import { withCluster } from '../../../support/clusters.ts';
 import { within } from '../../../support/runtime/pause.ts';
@@ -124,5 +126,43 @@ test('a transaction is described as complete once EndTxn has responded', () => {
   network.settle();
   assert.equal(states, ['CompleteCommit']);
 });
+
+for (const committed of [true, false]) {
+  test(`an old ${committed ? 'commit' : 'abort'} that reaches the metadata late leaves the next transaction open`, () => {
+    const network = new BrokerNetwork(2);
+    network.metadata.accept('create_topic', { name: 'orders', partitions: 1, replicationFactor: 1 });
+    network.publish();
+    network.settle();
+    const transactionalId = 'shop';
+    const identity = network.ask(1, initProducerId, { transactionalId, transactionTimeoutMs: 600_000 });
+    const producer = { transactionalId, ...identity };
+    const begin = () =>
+      network.ask(
+        2,
+        addPartitionsToTxn,
+        { ...producer, topics: [{ name: 'orders', partitions: [0] }] },
+        { version: 3 },
+      );
+    const end = (id: number) => network.ask(id, endTxn, { ...producer, committed }, { version: 4 }).errorCode;
+    begin();
+
+    const { shell } = network.broker(1);
+    const { callStore } = shell;
+    const late: (() => void)[] = [];
+    const delayProposals: typeof callStore = (method, parameters, done) => {
+      if (method !== 'propose') return callStore(method, parameters, done);
+      late.push(() => callStore(method, parameters, () => undefined));
+      done({ error: { code: 'OutcomeUnknown', message: 'The store has not responded.' } });
+    };
+    Object.assign(shell, { callStore: delayProposals });
+    assert.equal([end(1), late.length], [ErrorCode.COORDINATOR_NOT_AVAILABLE, 1]);
+    assert.is(end(2), ErrorCode.NONE);
+    begin();
+    late[0]?.();
+    network.settle();
+    const { number, state } = network.metadata.ask('get_transaction', { transactionalId }) as DescribedTransaction;
+    assert.equal({ number, state }, { number: 2, state: 'Ongoing' });
+  });
+}
 
 test.run();
