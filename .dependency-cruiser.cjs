@@ -469,7 +469,7 @@ const shape = [
     from: {
       orphan: true,
       pathNot:
-        '^(actors|test|bench)/|^src/(index|cli/main|runtime/without-break|build/(run|verify)|simulation/command/(main|worker)|console/vite\\.config)\\.ts$|\\.d\\.ts$',
+        '^(actors|test|bench)/|^src/(index|cli/main|runtime/without-break|build/verify|simulation/command/(main|worker)|console/vite\\.config)\\.ts$|\\.d\\.ts$',
     },
     to: {},
   },

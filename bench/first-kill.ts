@@ -15,7 +15,7 @@ export type Victim = 'leader' | { readonly partitions: number };
 
 /** Returns the time of the failover in milliseconds. */
 export async function timeFirstKill(victim: Victim): Promise<number> {
-  const program = fileURLToPath(new URL('./first-kill-process.js', import.meta.url));
+  const program = fileURLToPath(new URL('./first-kill-process.ts', import.meta.url));
   const words = [program, JSON.stringify(victim)];
   // Disable the code cache, which contains the failover code only if the first runs after installation have killed
   // something.

@@ -85,7 +85,7 @@ function portsOf(role: FloorRole): MessagePort[] {
 }
 
 function startThread(role: FloorRole): Worker {
-  const file = new URL('./floor-worker.js', import.meta.url);
+  const file = new URL('./floor-worker.ts', import.meta.url);
   return new Worker(file, { workerData: role, transferList: portsOf(role) });
 }
 

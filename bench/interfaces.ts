@@ -5,6 +5,7 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { builtFile } from '../src/base/platform/built-files.ts';
 import { packageVersion } from '../src/base/versions/package-version.ts';
 import { startCluster, type Cluster } from '../src/index.ts';
 import type { Servable } from '../src/service/served.ts';
@@ -14,7 +15,7 @@ import jobs, { jobsMachine } from './load/jobs-machine.ts';
 import { leaderChanges, registerBrokers } from './load/leader-changes.ts';
 import { median, quantity, type Figure } from './report/figure.ts';
 
-const COMMAND = fileURLToPath(new URL('../src/cli/main.js', import.meta.url));
+const COMMAND = fileURLToPath(builtFile('src/cli/main.js'));
 const INTERFACES = ['library', 'HTTP', 'command'] as const;
 const GROWTH = 100;
 const SMALL = { topics: 100, partitionsEach: 10, jobs: 1_000 };

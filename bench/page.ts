@@ -25,7 +25,7 @@ export async function measurePage({ quick }: { readonly quick: boolean }): Promi
   await registerBrokers(store);
   const unseen = contender((await leaderChanges(store, 'page', size)).call);
   const service = await startService({ engine: 'embedded', handle: cluster }, serving);
-  const viewer = new Worker(new URL('./page-viewer.js', import.meta.url), { workerData: service.url });
+  const viewer = new Worker(new URL('./page-viewer.ts', import.meta.url), { workerData: service.url });
   const rates: number[] = [];
   try {
     const results = await inTurns({ unseen, seen: withViewer(viewer, unseen, rates) }, clients, turns);

@@ -89,7 +89,7 @@ interface Weights {
 }
 
 async function weigh(what: 'cluster' | 'floor'): Promise<Weights> {
-  const file = fileURLToPath(new URL('./idle-cluster.js', import.meta.url));
+  const file = fileURLToPath(new URL('./idle-cluster.ts', import.meta.url));
   const { stdout } = await promisify(execFile)(process.execPath, [file, what]);
   return JSON.parse(stdout) as Weights;
 }

@@ -6,11 +6,11 @@ import { parseArgs } from 'node:util';
 
 const USAGE = `Usage: npm test -- [OPTION]... [PATH]...
 
-Builds what has changed, without checking types, and runs the test files. A PATH is a file, a folder, or any part of a
-test file's path. Without one, all files run except the long ones.
+Runs the test files, without checking types. If they need the bundles, it first builds what has changed. A PATH is a
+file, a folder, or any part of a test file's path. Without one, all files run except the long ones.
 
   -t, --name TEXT   run only the tests whose name contains TEXT, in any letter case
-  -w, --watch       build and run again after each change
+  -w, --watch       run again after each change
   -v, --verbose     also print the output of the files that pass
       --bail        stop at the first process with a failed test
       --all         also run the long files, as CI does
@@ -26,7 +26,7 @@ export interface RunnerOptions {
   readonly all: boolean;
 }
 
-const root = fileURLToPath(new URL('../../', import.meta.url));
+const root = fileURLToPath(new URL('../', import.meta.url));
 
 /** Ends the process after `--help` or a wrong option. */
 export function readOptions(): RunnerOptions {
@@ -57,14 +57,12 @@ export function toArguments({ filters, name, verbose, bail, all }: RunnerOptions
   return [...flags.filter((flag) => flag !== false), '--', ...filters];
 }
 
-/** A path to a test, or to its compiled file, becomes relative to the root. Any other argument stays as it is. */
+/** A path to a test becomes relative to the root. Any other argument stays as it is. */
 function toFilter(argument: string): string {
   // npm runs a script in the root, and names the folder in which the user called it.
   for (const folder of [process.cwd(), process.env['INIT_CWD'] ?? root]) {
     const path = resolve(folder, argument);
-    const filter = relative(root, path)
-      .replaceAll(sep, '/')
-      .replace(/^dist\/(.*)\.js$/, '$1.ts');
+    const filter = relative(root, path).replaceAll(sep, '/');
     if (existsSync(path) && /^test(\/|$)/.test(filter)) return filter.endsWith('.ts') ? filter : `${filter}/`;
   }
   return argument;

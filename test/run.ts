@@ -9,17 +9,14 @@
  * `@proof` more than CI has: such a file runs only by its whole name, and in `npm run proof`. `@first` means
  * minutes, so the file starts before the others. Those two, and a file with `@alone`, get a process of their own.
  */
-import { basename } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { basename, join } from 'node:path';
 import { readOptions, toArguments } from './options.ts';
 import { runSideBySide } from './support/runner/side-by-side.ts';
 import { killTestProcesses, NAME_FILTER, runTestFiles, summarizeFailure } from './support/runner/test-process.ts';
 import type { TestReport } from './support/runner/test-process.ts';
-import { findTestFiles, groupByProcess, type TestFile } from './test-files.ts';
+import { findTestFiles, groupByProcess, needBundles, type TestFile } from './test-files.ts';
 import { watchAndRun } from './watch.ts';
 import { watchSilence } from './support/runner/silence.ts';
-
-const compiledTests = new URL('./', import.meta.url);
 
 /** Ends a process that hangs. On an idle machine, each should take less than a fifth of this. */
 const timeoutMs = 900_000;
@@ -35,16 +32,16 @@ const { filters } = options;
 const reports = new Map<string, TestReport>();
 const cpuMsOfFiles = new Map<string, number>();
 
+const placeOf = ({ path }: TestFile): string => join(import.meta.dirname, path);
 const hasBailed = (): boolean => options.bail && [...reports.values()].some(({ failed }) => failed > 0);
 
 async function runGroup(path: string, members: readonly TestFile[]): Promise<void> {
   if (hasBailed()) return;
-  const compiled = members.map((file) => fileURLToPath(new URL(file.path.replace(/\.ts$/, '.js'), compiledTests)));
   const silence = watchSilence(
     SILENCE_MS[members.some(({ isLong, isProof }) => isLong || isProof) ? 'long' : 'short'],
     (line) => console.log(`wait  test/${path}  ${line}`),
   );
-  const report = await runTestFiles(compiled, timeoutMs, undefined, silence.onOutput);
+  const report = await runTestFiles(members.map(placeOf), timeoutMs, undefined, silence.onOutput);
   silence.stop();
   // The processes that a bail has ended have no verdict.
   if (hasBailed()) return;
@@ -81,6 +78,8 @@ const isUsual = ({ isLong, isProof }: TestFile): boolean => !isProof && (options
 const files = allFiles.filter((file) =>
   filters.length === 0 ? isUsual(file) : filters.some((filter) => matches(file, filter)),
 );
+// Each process would otherwise check the bundles itself, and hide the build's output.
+if (needBundles(files.map(placeOf))) await import('../src/base/platform/build-if-stale.ts');
 // The slowest files and the largest groups begin first, so that the small ones keep all cores busy until the end.
 const weightOf = ({ startsFirst, isLong }: TestFile): number => (startsFirst ? files.length : isLong ? 5 : 1);
 const sizeOf = ([, members]: [string, TestFile[]]): number => members.reduce((sum, file) => sum + weightOf(file), 0);

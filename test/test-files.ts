@@ -1,10 +1,10 @@
 /** Finds the test files, and reads from their opening comments in which runs they belong. */
-import { readdirSync, readFileSync } from 'node:fs';
-import { sep } from 'node:path';
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { dirname, join, sep } from 'node:path';
 import { isInFull } from './support/in-full.ts';
 
 export interface TestFile {
-  /** The path of the source below `test`. `dist` may still hold the output of a deleted test. */
+  /** The path below `test`. */
   readonly path: string;
   readonly isProof: boolean;
   /** A quick proof runs it too. */
@@ -18,15 +18,14 @@ export interface TestFile {
   readonly hasFullForm: boolean;
 }
 
-export function findTestFiles(sources = new URL('../../test/', import.meta.url)): TestFile[] {
-  const paths = readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.test.ts'));
-  return paths
+export function findTestFiles(sources = new URL('./', import.meta.url)): TestFile[] {
+  return globSync('**/*.test.ts', { cwd: sources })
     .map((path) => path.replaceAll(sep, '/'))
     .sort()
     .map((path) => {
       const text = readFileSync(new URL(path, sources), 'utf8');
       const [opening = ''] = text.split('*/', 1);
-      const hasFullForm = text.includes("/support/in-full.js'");
+      const hasFullForm = text.includes("/support/in-full.ts'");
       return {
         path,
         isProof: / @proof\b/.test(opening),
@@ -37,6 +36,37 @@ export function findTestFiles(sources = new URL('../../test/', import.meta.url))
         hasFullForm,
       };
     });
+}
+
+/** An import of code, or the URL of a module for a thread or a process. */
+const NAMED_MODULE = /^(?:import|export) type [^;]*;|(?:from |import ?\(?|URL\(|resolve\()['`]([\w./-]+\.ts)/gm;
+
+interface Module {
+  readonly path: string;
+  readonly text: string;
+  readonly named: readonly string[];
+}
+
+const modules = new Map<string, Module>();
+
+function readModule(path: string): Module {
+  const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
+  const names = [...text.matchAll(NAMED_MODULE)].flatMap(([, name]) => name ?? []);
+  return { path, text, named: names.map((name) => join(dirname(path), name)) };
+}
+
+/** The modules that these files may load, nearest first. */
+export function* modulesOf(files: readonly string[]): Generator<Module> {
+  const reached = new Set(files);
+  for (const path of reached) {
+    const module = modules.getOrInsertComputed(path, readModule);
+    yield module;
+    for (const named of module.named) reached.add(named);
+  }
+}
+
+export function needBundles(files: readonly string[]): boolean {
+  return modulesOf(files).some(({ path }) => path.endsWith(`${sep}build-if-stale.ts`));
 }
 
 /** More files in one process would set the time of the whole run. Fewer would each load and optimise the same code. */

@@ -1,4 +1,4 @@
-/** `npm test -- --watch`: builds and runs the tests again after each change of a source file. */
+/** `npm test -- --watch`: runs the tests again after each change of a source file. */
 import { spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { readdirSync, watch, type FSWatcher } from 'node:fs';
@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
-const root = fileURLToPath(new URL('../../', import.meta.url));
+const root = fileURLToPath(new URL('../', import.meta.url));
 /** An editor or a formatter saves in several steps. */
 const DEBOUNCE_MS = 100;
 const TEMPORARY_FILE = /^\.|~$/;
@@ -16,7 +16,7 @@ export async function watchAndRun(runnerArguments: readonly string[]): Promise<n
     const changes = new EventEmitter();
     const changed = once(changes, 'change');
     const watchers = watchSources(() => changes.emit('change'));
-    if (await runNode('src/build/build.js', '--tests')) await runNode('dist/test/run.js', ...runnerArguments);
+    await runTests(runnerArguments);
     console.log('\nWaiting for a change. Press Ctrl-C to end.');
     await changed;
     for (const watcher of watchers) watcher.close();
@@ -35,12 +35,10 @@ function watchSources(onChange: () => void): FSWatcher[] {
   );
 }
 
-/** Resolves to whether the program succeeded. */
-async function runNode(...nodeArguments: string[]): Promise<boolean> {
-  const child = spawn(process.execPath, nodeArguments, { cwd: root, stdio: 'inherit' });
+async function runTests(runnerArguments: readonly string[]): Promise<void> {
+  const child = spawn(process.execPath, ['test/run.ts', ...runnerArguments], { cwd: root, stdio: 'inherit' });
   const end = (): boolean => child.kill();
   process.once('exit', end);
-  const [exitCode] = (await once(child, 'exit')) as [number | null];
+  await once(child, 'exit');
   process.off('exit', end);
-  return exitCode === 0;
 }

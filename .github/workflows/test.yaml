@@ -43,12 +43,12 @@ jobs:
       # The runner of `npm test` needs process groups, which Windows lacks. These tests start no other program.
       - name: The portable tests
         run: >-
-          node dist/test/support/runner/launch.js
-          dist/test/consensus/raft/paper/*.test.js
-          dist/test/metadata/partitions/*.test.js
-          dist/test/kafka/broker/apis/*.test.js
-          dist/test/cluster/kafka/brokers/broker-groups.test.js
-          dist/test/cluster/kafka/helpers/topic.test.js
+          node test/support/runner/launch.ts
+          test/consensus/raft/paper/*.test.ts
+          test/metadata/partitions/*.test.ts
+          test/kafka/broker/apis/*.test.ts
+          test/cluster/kafka/brokers/broker-groups.test.ts
+          test/cluster/kafka/helpers/topic.test.ts
       - run: npm run package -- tarball wheel jar
       - name: The launcher for Python
         working-directory: test/recipes/pytest

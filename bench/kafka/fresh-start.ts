@@ -7,6 +7,7 @@ import { existsSync, mkdtempSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
+import { builtFile } from '../../src/base/platform/built-files.ts';
 import { must } from '../../src/base/errors/assert.ts';
 import { withDataDir } from '../load/data-dir.ts';
 import { median, type Figure } from '../report/figure.ts';
@@ -17,8 +18,8 @@ import { buildKfake } from './kfake.ts';
 import { isReference } from './contenders.ts';
 
 const LIBRARY = 'dist/library/index.js';
-const OWN_CHECKOUT = fileURLToPath(new URL('../../..', import.meta.url));
-const PROCESS = fileURLToPath(new URL('./fresh-process.js', import.meta.url));
+const OWN_CHECKOUT = fileURLToPath(builtFile('..'));
+const PROCESS = fileURLToPath(new URL('./fresh-process.ts', import.meta.url));
 /** The first process stays until it has saved its compiled code for the last time. */
 const FIRST_STAY_MS = 2_300;
 const PROCESS_MS = 60_000;

@@ -19,7 +19,7 @@ export interface AtRest {
 
 /** `kafka`: null where it is not measured. */
 export async function measureRest(kafka: ServerProcesses | null): Promise<Figure[]> {
-  const file = fileURLToPath(new URL('./idle-brokers.js', import.meta.url));
+  const file = fileURLToPath(new URL('./idle-brokers.ts', import.meta.url));
   const { stdout } = await promisify(execFile)(process.execPath, [file]);
   const conclave = JSON.parse(stdout) as AtRest;
   const work = 'three nodes and three brokers at rest';

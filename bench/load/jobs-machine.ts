@@ -4,7 +4,7 @@ import { runInNewContext } from 'node:vm';
 import { must } from '../../src/base/errors/assert.ts';
 import { defineStateMachine } from '../../src/definitions/state-machine.ts';
 
-export const jobsMachine = new URL('./jobs-machine.js', import.meta.url);
+export const jobsMachine = new URL('./jobs-machine.ts', import.meta.url);
 
 const jobOf = (id: number) => ({ id, owner: `user-${id}`, status: 'open', score: id % 10_007, tries: 0 });
 

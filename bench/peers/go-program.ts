@@ -10,7 +10,7 @@ import { startLineProgram } from '../load/line-program.ts';
 import { findProgram } from './availability.ts';
 
 const BUILD_MS = 600_000;
-const SOURCE = fileURLToPath(new URL('../../../bench/peers/go', import.meta.url));
+const SOURCE = fileURLToPath(new URL('go', import.meta.url));
 
 export interface GoPeer extends Disposable {
   contender(operation: 'write' | 'read' | 'updateLeader'): Contender;

@@ -13,13 +13,13 @@ interface Step {
 /** The longest comes first, so that the others run beside it. */
 const STEPS: readonly Step[] = [
   { line: 'oxlint --config oxlint.config.js' },
-  { line: 'node dist/test/launchers/lint.js' },
+  { line: 'node test/launchers/lint.ts' },
   { line: 'node node_modules/typescript-native/bin/tsc --noEmit' },
   { line: 'oxfmt --check' },
   { line: 'node node_modules/typescript-native/bin/tsc -p src/console' },
   { line: 'depcruise src actors test bench' },
   { line: 'knip' },
-  { line: 'node dist/src/build/package/named-versions.js' },
+  { line: 'node src/build/package/named-versions.ts' },
 ];
 
 const waiting = STEPS.values();

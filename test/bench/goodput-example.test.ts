@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import '../../src/base/platform/build-if-stale.ts';
 import { repositoryRoot } from '../support/project/repository.ts';
 
 const SCRIPT = fileURLToPath(new URL('bench/examples/goodput.mjs', repositoryRoot));

@@ -2,6 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { builtFile } from '../../src/base/platform/built-files.ts';
 import { compareRow } from '../../bench/harness/comparison.ts';
 import { benchmark, drawChart, formatTable, storeLoads, type Load, type Measurement } from '../../bench/index.ts';
 import type * as Conclave from '../../src/index.ts';
@@ -21,7 +22,7 @@ function measurement(repeats: readonly number[], more: Partial<Measurement> = {}
 
 async function refusal(load: object, options: object = BRIEF): Promise<string> {
   const result = await benchmark(load as Load, options).catch((error: unknown) => error);
-  const library = (await import(new URL('dist/library/index.js', repositoryRoot).href)) as typeof Conclave;
+  const library = (await import(builtFile('library/index.js').href)) as typeof Conclave;
   assert.instance(result, library.ClusterError);
   assert.is((result as { code?: string }).code, 'InvalidArgument');
   return (result as Error).message;

@@ -7,12 +7,12 @@ import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync
 import { dirname, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { builtFile } from '../../src/base/platform/built-files.ts';
 import { benchmark, compare, drawTimeline, formatCsv, formatTable, type Load } from '../../bench/index.ts';
 import { realClock } from '../../bench/load/clock.ts';
 import { programs } from '../../src/cli/programs.ts';
 import type { MetadataStore } from '../../src/index.ts';
 import { startProgram } from '../support/cli/command.ts';
-import { repositoryRoot } from '../support/project/repository.ts';
 import { withDataDir } from '../support/storage/data-dirs.ts';
 
 const test = suite('a change of your own');
@@ -24,7 +24,7 @@ const messageOf = (work: Promise<unknown>): Promise<string> => work.then(() => '
 
 /** Saves a definition whose command `run` has this body, and a load that calls it. Returns the path of the load. */
 function saveLoad(folder: string, name: string, body: string): string {
-  const library = new URL('dist/library/state-machine.js', repositoryRoot).href;
+  const library = builtFile('library/state-machine.js').href;
   writeFileSync(
     join(folder, `${name}-machine.mjs`),
     `import { currentNodeId, defineStateMachine } from '${library}';
@@ -206,7 +206,7 @@ if (existsSync('/dev/shm'))
     const { exitCode, stderr } = await startProgram(programs.bench, words, { TMPDIR: '/dev/shm' }).ended;
     assert.match(stderr, /in memory.*Set TMPDIR/);
     assert.is(exitCode, 2);
-    const contenders = new URL('../../bench/kafka/contenders.js', import.meta.url).href;
+    const contenders = new URL('../../bench/kafka/contenders.ts', import.meta.url).href;
     const script = `import('${contenders}').then((each) => each.withContenders(['Conclave on disk'], null, () => {}))`;
     const options = { env: { ...process.env, TMPDIR: '/dev/shm' }, encoding: 'utf8' } as const;
     assert.match(spawnSync(process.execPath, ['-e', script], options).stderr, 'Set TMPDIR');
@@ -214,7 +214,7 @@ if (existsSync('/dev/shm'))
 
 test('--against refuses a workspace package that both sides would share, unless the other tree has no copy', () =>
   withDataDir(async (folder) => {
-    const library = new URL('dist/library/state-machine.js', repositoryRoot).href;
+    const library = builtFile('library/state-machine.js').href;
     const save = (path: string, text: string): void => {
       mkdirSync(dirname(join(folder, path)), { recursive: true });
       writeFileSync(join(folder, path), text);

@@ -13,7 +13,7 @@ import { withDataDir } from '../support/storage/data-dirs.ts';
 import { runProgram } from '../support/project/installed-package.ts';
 
 const test = suite('next steps');
-const BANK = inRepository('dist/test/support/machines/bank-machine.js');
+const BANK = inRepository('test/support/machines/bank-machine.ts');
 
 test('bench prints a load for a definition, and that load runs', () =>
   withDataDir(async (folder) => {

@@ -20,7 +20,7 @@ test.before.each(() => {
 test.after.each(() => rmSync(dataDir, { recursive: true, force: true }));
 
 function run<Result>(code: 'buggy' | 'fixed', nodes: number, body: (cluster: Cluster) => Promise<Result>) {
-  const stateMachine = new URL(`../support/machines/till-machine.js?${code}`, import.meta.url);
+  const stateMachine = new URL(`../support/machines/till-machine.ts?${code}`, import.meta.url);
   return withCluster(code, { stateMachine, dataDir, nodes, proposalTimeoutMs: 60_000 }, body);
 }
 

@@ -7,8 +7,8 @@ import failing from '../support/machines/failing-machine.ts';
 import jobs from '../support/machines/jobs-machine.ts';
 
 const test = suite('large calls');
-const stateMachine = new URL('../support/machines/failing-machine.js', import.meta.url);
-const jobsMachine = new URL('../support/machines/jobs-machine.js', import.meta.url);
+const stateMachine = new URL('../support/machines/failing-machine.ts', import.meta.url);
+const jobsMachine = new URL('../support/machines/jobs-machine.ts', import.meta.url);
 
 test('waiting queries are limited in bytes, and so are those that a hung node keeps', () =>
   withCluster('bytes of queries', { nodes: 1, stateMachine: jobsMachine, reuseThreads: false }, async (cluster) => {

@@ -11,7 +11,7 @@ import bank from '../support/machines/bank-machine.ts';
 
 const test = suite('results of calls');
 const PATIENT = { nodes: 1, proposalTimeoutMs: 60_000 };
-const BANK = { ...PATIENT, stateMachine: new URL('../support/machines/bank-machine.js', import.meta.url) };
+const BANK = { ...PATIENT, stateMachine: new URL('../support/machines/bank-machine.ts', import.meta.url) };
 /** More than the number of calls whose stack is captured. */
 const CALLS = 420;
 

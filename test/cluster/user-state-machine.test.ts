@@ -5,7 +5,7 @@ import { startCluster } from '../../src/index.ts';
 import { codeOf, equalState, leaderAndFollowers, withCluster } from '../support/clusters.ts';
 import { eventually } from '../support/deadline.ts';
 
-const counter = new URL('../support/machines/counter-machine.js', import.meta.url);
+const counter = new URL('../support/machines/counter-machine.ts', import.meta.url);
 const number = (value: number): Uint8Array => new Uint8Array([value]);
 
 const test = suite("user's state machine");

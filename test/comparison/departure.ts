@@ -34,12 +34,8 @@ export interface Departure {
 
 /** The exports named `name` of the files in a folder beside this file. */
 export async function importAll<Export>(folder: string, name: string): Promise<Export[]> {
-  const files = readdirSync(new URL(`../../../test/comparison/${folder}/`, import.meta.url)).filter((file) =>
-    file.endsWith('.ts'),
-  );
-  const modules = files
-    .sort()
-    .map((file) => import(`./${folder}/${file.replace(/ts$/, 'js')}`) as Promise<Record<string, Export>>);
+  const files = readdirSync(new URL(`${folder}/`, import.meta.url)).filter((file) => file.endsWith('.ts'));
+  const modules = files.sort().map((file) => import(`./${folder}/${file}`) as Promise<Record<string, Export>>);
   return (await Promise.all(modules)).flatMap((module) => module[name] ?? []);
 }
 

@@ -19,7 +19,7 @@ export interface Recording extends Script {
 }
 
 function fileOf({ name }: Pick<Scenario, 'name'>, ending: string): URL {
-  return new URL(`../../../test/comparison/recordings/${name}.${ending}`, import.meta.url);
+  return new URL(`recordings/${name}.${ending}`, import.meta.url);
 }
 
 export function readScripts(scenario: Scenario): Script[] {

@@ -76,7 +76,7 @@ const BROKER_SETTINGS: Settings = {
 };
 
 function launcher(name: string): string {
-  return fileURLToPath(new URL(`../../../test/comparison/${name}.java`, import.meta.url));
+  return fileURLToPath(new URL(`${name}.java`, import.meta.url));
 }
 
 function merged(settings: readonly (Settings | undefined)[]): Settings {

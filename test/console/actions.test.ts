@@ -22,7 +22,7 @@ const test = suite('page: actions and values');
 
 let cluster: Cluster;
 const { inBrowser, browser } = browsing(test, async () => {
-  const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
+  const stateMachine = new URL('../support/machines/bank-machine.ts', import.meta.url);
   cluster = await startTestCluster({ nodes: 3, stateMachine, proposalTimeoutMs: 60_000 });
   return cluster;
 });

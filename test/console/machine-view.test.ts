@@ -18,7 +18,7 @@ const test = suite('page: a state machine');
 
 let cluster: Cluster;
 const { inBrowser, browser } = browsing(test, async () => {
-  const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
+  const stateMachine = new URL('../support/machines/bank-machine.ts', import.meta.url);
   cluster = await startTestCluster({ nodes: 3, stateMachine, proposalTimeoutMs: 60_000 });
   return cluster;
 });

@@ -16,7 +16,7 @@ import { withService } from '../support/service/service.ts';
 
 const test = suite('page: one present');
 
-const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
+const stateMachine = new URL('../support/machines/bank-machine.ts', import.meta.url);
 const { inBrowser, browser } = browsing(test, () => startTestCluster({ nodes: 1 }));
 
 function onBank(options: ClusterOptions, hash: string, body: (page: Page, cluster: Cluster) => Promise<void>) {

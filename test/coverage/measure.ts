@@ -12,7 +12,7 @@ import { IN_FULL } from '../support/in-full.ts';
 import { repositoryRoot } from '../support/project/repository.ts';
 
 const root = fileURLToPath(repositoryRoot);
-const runner = join(root, 'dist/test/run.js');
+const runner = join(root, 'test/run.ts');
 const reporter = join(root, 'node_modules/c8/bin/c8.js');
 /** c8 reads the files of all threads before it merges them. */
 const REPORTER_HEAP = '--max-old-space-size=12000';
@@ -31,7 +31,7 @@ const OF_THE_PROOF = [
   'project/published.test',
 ];
 /** The test of a release runs these files in its own copy of the checkout. */
-const RELEASE_IN_COPY = /^file:.*\/checkout\/(?=dist\/src\/build\/package\/release\/)/;
+const RELEASE_IN_COPY = /^file:.*\/checkout\/(?=src\/build\/package\/release\/)/;
 
 interface Counts {
   total: number;
@@ -68,9 +68,9 @@ export function measureCoverage({ core }: { readonly core: boolean }): CoverageR
       });
     const runs = core ? [run(['test/consensus/raft/'])] : [run(['--all']), run(OF_THE_PROOF, { [IN_FULL]: 'true' })];
     const stdout = runs.map((each) => each.stdout).join('');
-    // Compiled files are selected, not sources. If c8 selects after applying source maps, it counts every line of a
+    // Loaded files are selected, not sources. If c8 selects after applying source maps, it counts every line of a
     // bundle as executed.
-    keepOnly(raw, core ? [`dist/${CORE}/`] : ['dist/src/', 'dist/threads/', 'dist/commonjs/']);
+    keepOnly(raw, core ? [`${CORE}/`] : ['src/', 'actors/', 'dist/threads/', 'dist/commonjs/']);
     const options = ['--temp-directory', raw, '--reports-dir', folder, '--reporter', 'json-summary'];
     const { NODE_V8_COVERAGE: _, ...plain } = process.env;
     spawnSync(process.execPath, [REPORTER_HEAP, reporter, 'report', ...options], {

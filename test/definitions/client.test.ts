@@ -13,8 +13,8 @@ import { codeOf, equalState, leaderAndFollowers, startTestCluster, withCluster }
 import { withDataDir } from '../support/storage/data-dirs.ts';
 
 const test = suite('the client of a definition');
-const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
-const slowModule = new URL('../support/machines/slow-machine.js', import.meta.url);
+const stateMachine = new URL('../support/machines/bank-machine.ts', import.meta.url);
+const slowModule = new URL('../support/machines/slow-machine.ts', import.meta.url);
 const withoutNote = new URL('?without=note', stateMachine);
 
 test('calls keep their order, have inferred types, and see the index and the time', () =>
@@ -95,7 +95,7 @@ test('calls that the running definition cannot apply end no node', () =>
   }));
 
 test('a client writes nothing to a state machine with bytes', () =>
-  withCluster('bytes', { stateMachine: new URL('counter-machine.js', stateMachine), nodes: 1 }, async (cluster) => {
+  withCluster('bytes', { stateMachine: new URL('counter-machine.ts', stateMachine), nodes: 1 }, async (cluster) => {
     await rejects(cluster.client(bank).deposit('ann', 1), /comes from defineStateMachine/);
     assert.is(await cluster.query(new Uint8Array()), 0);
   }));
@@ -118,7 +118,7 @@ test('a removed command stops the start until a snapshot covers it', () =>
 test('a definition does not open the folder of a state machine with bytes and the same name', () =>
   withDataDir(async (dataDir) => {
     await (
-      await startTestCluster({ stateMachine: new URL('counter-machine.js', stateMachine), dataDir, nodes: 1 })
+      await startTestCluster({ stateMachine: new URL('counter-machine.ts', stateMachine), dataDir, nodes: 1 })
     ).stop();
     await rejects(
       startTestCluster({ stateMachine: new URL('?name=counter', stateMachine), dataDir }),

@@ -108,7 +108,7 @@ test('state() may read its definition from this', () => {
 test('a cluster refuses such a start, and the corrected definition opens the folder', () =>
   withDataDir(async (folder) => {
     const optionsFor = (name: string, value: string) => {
-      const library = new URL('../../src/definitions/state-machine.js', import.meta.url).href;
+      const library = new URL('../../src/definitions/state-machine.ts', import.meta.url).href;
       const definition = `{ name: 'fields', state: () => ({ key: ${value} }), commands: {} }`;
       const file = join(folder, `${name}.mjs`);
       writeFileSync(

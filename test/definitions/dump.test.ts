@@ -5,7 +5,7 @@ import bank from '../support/machines/bank-machine.ts';
 import { withCluster } from '../support/clusters.ts';
 
 const test = suite('the dump of a definition');
-const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
+const stateMachine = new URL('../support/machines/bank-machine.ts', import.meta.url);
 
 test('JSON of a dump leaves the value out, but a copy of the dump never loses it in silence', () =>
   withCluster('bigint', { stateMachine, nodes: 1 }, async (cluster) => {

@@ -60,7 +60,7 @@ test('Intl reads that clock if it gets no date, from format 4 on', () => {
 });
 
 test('Temporal.Now reads that clock, in any time zone', () => {
-  const moduleUrl = (name: string): string => new URL(`../../src/definitions/${name}.js`, import.meta.url).href;
+  const moduleUrl = (name: string): string => new URL(`../../src/definitions/${name}.ts`, import.meta.url).href;
   const program = `import { runWithInputs, wrapGlobals } from '${moduleUrl('entry-globals')}';
     import { repeatableInputs } from '${moduleUrl('entry-inputs')}';
     wrapGlobals();

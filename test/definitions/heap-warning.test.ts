@@ -6,13 +6,14 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import '../../src/base/platform/build-if-stale.ts';
 
 const test = suite('the heap of a state machine');
 
 const urlOf = (path: string): string => JSON.stringify(new URL(path, import.meta.url).href);
 const program = `
-  const { startCluster } = await import(${urlOf('../../src/index.js')});
-  const stateMachine = new URL(${urlOf('../support/machines/growing-machine.js')});
+  const { startCluster } = await import(${urlOf('../../src/index.ts')});
+  const stateMachine = new URL(${urlOf('../support/machines/growing-machine.ts')});
   const cluster = await startCluster({ stateMachine, nodes: 1, proposalTimeoutMs: 60_000 });
   const client = cluster.client((await import(stateMachine)).default);
   let isWarned = false;

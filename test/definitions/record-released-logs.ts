@@ -1,6 +1,6 @@
 /**
  * Writes one format's digests into `released-logs.json`.
- * Usage: `node dist/test/definitions/record-released-logs.js FORMAT BUILT_RELEASE [LOGS]`.
+ * Usage: `node test/definitions/record-released-logs.ts FORMAT BUILT_RELEASE [LOGS]`.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';

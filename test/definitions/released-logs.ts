@@ -9,7 +9,7 @@ import { encodeCall, encodeValue, type FormatVersion } from '../../src/definitio
 import { change, initial, type MoreSteps } from './random-commands.ts';
 
 /** For each format, the digest of each log as the first build with that format applies it. */
-export const RECORDED = new URL('../../../test/definitions/released-logs.json', import.meta.url);
+export const RECORDED = new URL('released-logs.json', import.meta.url);
 const ENTRIES_A_LOG = 40;
 
 const wrongSteps: MoreSteps = (target, value, pick) => {

@@ -14,7 +14,7 @@ import { moduleOf, v1, v2 } from '../support/machines/till.ts';
 
 const test = suite('a slow migration');
 const SLOW = `
-  import { defineStateMachine } from '${new URL('../../src/definitions/state-machine.js', import.meta.url).href}';
+  import { defineStateMachine } from '${new URL('../../src/definitions/state-machine.ts', import.meta.url).href}';
   import { v2 } from '${moduleOf('v2').href}';
   export default defineStateMachine({
     ...v2,

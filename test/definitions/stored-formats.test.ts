@@ -17,7 +17,7 @@ import { command, restoredFrom } from './replicas.ts';
 import { readProjectFile } from '../support/project/repository.ts';
 
 const test = suite('the stored formats of a definition');
-const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
+const stateMachine = new URL('../support/machines/bank-machine.ts', import.meta.url);
 
 test('a data folder in the first format opens whole', () =>
   withDataDir((dataDir) => {

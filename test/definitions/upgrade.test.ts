@@ -58,7 +58,7 @@ test('a migrate that throws fails the start with its line, and leaves the folder
     await withCluster('first', options, (cluster) => cluster.client(v1).pay(13));
     await rejects(startTestCluster({ ...options, stateMachine: moduleOf('v3') }), {
       code: 'InvalidArgument',
-      stack: /13 is unlucky[^]*till\.[jt]s:\d+/,
+      stack: /13 is unlucky[^]*till\.ts\?v3:\d+/,
     });
     await withCluster('again', options, async (cluster) => assert.is(await cluster.client(v1).tip(), 14));
   }));
@@ -72,7 +72,7 @@ test('a cluster in memory starts at the newest version, also on a node that rest
   }));
 
 test("on a node, commands get their entry's clock and random numbers, also through earlier references", async () => {
-  const stateMachine = new URL('../support/machines/impure-machine.js', import.meta.url);
+  const stateMachine = new URL('../support/machines/impure-machine.ts', import.meta.url);
   const warnings = await warningsOf(() =>
     withCluster('impure', { stateMachine }, async (cluster) => {
       const client = cluster.client(impure, { now: 5_000 });

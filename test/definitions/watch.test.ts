@@ -7,7 +7,7 @@ import { withCluster } from '../support/clusters.ts';
 import jobs from '../support/machines/jobs-machine.ts';
 
 const test = suite('watching a query');
-const stateMachine = new URL('../support/machines/jobs-machine.js', import.meta.url);
+const stateMachine = new URL('../support/machines/jobs-machine.ts', import.meta.url);
 const DONE = { value: undefined, done: true };
 
 test('it yields the present result, skips equal and missed ones, and runs no query while idle', () =>

@@ -17,7 +17,7 @@ const test = suite('a changed definition on etcd');
 const onCluster = onEtcd(test, 'a changed definition on etcd', { size: 1 });
 
 function connect(etcd: EtcdCluster, prefix: string, code: string, more: Partial<ConnectStateMachineOptions> = {}) {
-  const stateMachine = new URL(`../support/machines/till-machine.js?${code}`, import.meta.url);
+  const stateMachine = new URL(`../support/machines/till-machine.ts?${code}`, import.meta.url);
   return connectStateMachine({ ...optionsAt(etcd, 0, { prefix, proposalTimeoutMs: 60_000 }), stateMachine, ...more });
 }
 
@@ -77,7 +77,7 @@ onCluster('etcd has the hash of each command before it is acknowledged, so that 
 });
 
 onCluster('a process that closes at once has published its results, which are trimmed with the log', async (etcd) => {
-  const stateMachine = new URL('../support/machines/counter-machine.js', import.meta.url);
+  const stateMachine = new URL('../support/machines/counter-machine.ts', import.meta.url);
   const options = { ...optionsAt(etcd, 0, { prefix: '/closes' }), stateMachine };
   const countHashes = async () => (await keysInEtcd(etcd.endpoints[0] ?? '', '/closes/result-hashes/')).length;
   {

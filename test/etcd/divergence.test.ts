@@ -19,7 +19,7 @@ const onCluster = onEtcd(test, 'diverged processes on etcd', { size: 1 });
 const OFTEN = { snapshotEntries: 10, trailingEntries: 0 };
 
 function connect(etcd: EtcdCluster, prefix: string, code: string, more: Partial<ConnectStateMachineOptions> = {}) {
-  const stateMachine = new URL(`../support/machines/drifting-machine.js?${code}`, import.meta.url);
+  const stateMachine = new URL(`../support/machines/drifting-machine.ts?${code}`, import.meta.url);
   return connectStateMachine({ ...optionsAt(etcd, 0, { prefix, proposalTimeoutMs: 60_000 }), stateMachine, ...more });
 }
 

@@ -28,7 +28,7 @@ import { ask } from '../support/service/service.ts';
 
 const test = suite('the contract of both engines');
 const withEtcd = onEtcd(test, 'the contract on etcd', { size: 1 });
-const stateMachine = new URL('../support/machines/failing-machine.js', import.meta.url);
+const stateMachine = new URL('../support/machines/failing-machine.ts', import.meta.url);
 const PATIENCE_MS = 40_000;
 
 type CallName = 'add' | 'blockCommand' | 'blockQuery' | 'diverge' | 'crashCommand';

@@ -22,7 +22,7 @@ const onMember = onEtcd(test, 'limits on etcd', { size: 1 });
 const MEGABYTE = new Uint8Array(1_000_000);
 
 function connect(etcd: EtcdCluster, prefix: string, more: Partial<ConnectStateMachineOptions> = {}) {
-  const stateMachine = new URL('../support/machines/counter-machine.js', import.meta.url);
+  const stateMachine = new URL('../support/machines/counter-machine.ts', import.meta.url);
   return connectStateMachine({ ...optionsAt(etcd, 0, { prefix, proposalTimeoutMs: 60_000 }), stateMachine, ...more });
 }
 
@@ -88,7 +88,7 @@ onMember('short-lived processes keep the log below its size, beside a dead contr
 
 onMember('a command that never returns is named by its call, and by a later start', (etcd) =>
   withDataDir(async (folder) => {
-    const stateMachine = new URL('../support/machines/till-machine.js', import.meta.url);
+    const stateMachine = new URL('../support/machines/till-machine.ts', import.meta.url);
     const first = await connect(etcd, '/hangs', { stateMachine });
     await first.client(till).pad(1);
     const call = first.client(till, { timeoutMs: 5_000 }).hang(join(folder, 'hanging'));

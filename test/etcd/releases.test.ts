@@ -21,7 +21,7 @@ onCluster('no acknowledged command is lost or repeated, and both releases can st
   const programs = [join(await buildRelease('b917b637'), 'dist/test/support/etcd/bank-program.js'), undefined];
   const positions = new Map<string, number>();
   const options = optionsAt(etcd, 0, { prefix: '/mixed', snapshotEntries: 50, trailingEntries: 10 });
-  const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
+  const stateMachine = new URL('../support/machines/bank-machine.ts', import.meta.url);
   const connect = () => connectStateMachine({ ...options, proposalTimeoutMs: 60_000, stateMachine });
   const start = (id: number) => startWriter(`writer-${id}`, options, positions, programs[id % programs.length]);
   const writers = [start(0)];

@@ -18,7 +18,7 @@ const onCluster = onEtcd(test, 'snapshots in etcd', { size: 1 });
 const limited = suite('snapshots in an etcd that refuses them');
 const onLimited = onEtcd(limited, 'refused snapshots', { size: 1, settings: { 'max-request-bytes': '100000' } });
 
-const stateMachine = new URL('../support/machines/till-machine.js?fixed', import.meta.url);
+const stateMachine = new URL('../support/machines/till-machine.ts?fixed', import.meta.url);
 const optionsOf = (etcd: EtcdCluster, prefix: string) => ({
   ...optionsAt(etcd, 0, { prefix, proposalTimeoutMs: 60_000 }),
   stateMachine,
@@ -91,7 +91,7 @@ onLimited('a refused snapshot gets one warning, and writes go on until one fits'
 });
 
 onLimited('a write above the limit of etcd names the least value, whether etcd or gRPC refuses it', async (etcd) => {
-  const stateMachine = new URL('../support/machines/counter-machine.js', import.meta.url);
+  const stateMachine = new URL('../support/machines/counter-machine.ts', import.meta.url);
   const options = optionsAt(etcd, 0, { prefix: '/large', proposalTimeoutMs: 20_000 });
   await using replica = await connectStateMachine({ ...options, stateMachine });
   for (const bytes of [200_000, 1_000_000]) {

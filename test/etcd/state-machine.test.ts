@@ -26,7 +26,7 @@ const onBoth: typeof onCluster = (name, body) => {
   onRelayed(name, body);
 };
 
-function connect(etcd: EtcdCluster, prefix: string, module = 'bank-machine.js') {
+function connect(etcd: EtcdCluster, prefix: string, module = 'bank-machine.ts') {
   const stateMachine = new URL(`../support/machines/${module}`, import.meta.url);
   return connectStateMachine({ ...optionsAt(etcd, 0, { prefix, proposalTimeoutMs: 60_000 }), stateMachine });
 }
@@ -59,7 +59,7 @@ onBoth("three processes lose and repeat no command while they and etcd's leader 
 
 onCluster('a prefix refuses every other state machine', async (etcd) => {
   const prefix = '/counter';
-  await using counter = await connect(etcd, prefix, 'counter-machine.js');
+  await using counter = await connect(etcd, prefix, 'counter-machine.ts');
   const refusal = { code: 'InvalidArgument', message: /holds the state machine "counter", not / };
   await rejects(connect(etcd, prefix), refusal);
   await rejects(connectStore(optionsAt(etcd, 0, { prefix })), refusal);
@@ -72,14 +72,14 @@ onCluster('a prefix refuses every other state machine', async (etcd) => {
 
 onCluster('of several state machines that start on an empty prefix, exactly one gets it', async (etcd) => {
   const starts = await Promise.allSettled(
-    ['a', 'b', 'c'].map((name) => connect(etcd, '/race', `bank-machine.js?name=${name}`)),
+    ['a', 'b', 'c'].map((name) => connect(etcd, '/race', `bank-machine.ts?name=${name}`)),
   );
   for (const start of starts) if (start.status === 'fulfilled') await start.value.close();
   deepStrictEqual(starts.map(({ status }) => status).sort(), ['fulfilled', 'rejected', 'rejected']);
 });
 
 onCluster('a command that a definition lacks ends its replica, and stops its next start', async (etcd) => {
-  const connectOlder = () => connect(etcd, '/changed', 'bank-machine.js?without=note');
+  const connectOlder = () => connect(etcd, '/changed', 'bank-machine.ts?without=note');
   await using older = await connectOlder();
   await using newer = await connect(etcd, '/changed');
   // After a large snapshot, the next one is not due for long, so the command must be replayed.
@@ -94,7 +94,7 @@ onCluster('a command that a definition lacks ends its replica, and stops its nex
 });
 
 onCluster('a throw in apply explains the call that caused it', async (etcd) => {
-  await using counter = await connect(etcd, '/throw', 'counter-machine.js');
+  await using counter = await connect(etcd, '/throw', 'counter-machine.ts');
   await rejects(counter.propose(Uint8Array.of(255)), {
     code: 'OutcomeUnknown',
     stack: /255 is too much.*\n.*counter-machine/,

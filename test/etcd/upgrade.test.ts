@@ -57,7 +57,7 @@ onCluster('a prefix gets entries of format 2, which release 1.4.0 reads, until u
   const { endpoint } = await etcd.leader();
   for (const { key, value } of storedKeys) await putInEtcd(endpoint, `/first/${key}`, value);
   const options = optionsAt(etcd, 0, { prefix: '/first', proposalTimeoutMs: 60_000 });
-  const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
+  const stateMachine = new URL('../support/machines/bank-machine.ts', import.meta.url);
   await using replica = await connectStateMachine({ ...options, stateMachine });
   const formats = async (): Promise<Set<string>> => {
     await replica.client(bank).deposit('bob', 1);
@@ -73,7 +73,7 @@ onCluster('a prefix gets entries of format 2, which release 1.4.0 reads, until u
 onCluster('up and status name the step for a prefix with an older format, until it is upgraded', async (etcd) => {
   const { endpoint } = await etcd.leader();
   for (const { key, value } of storedKeys) await putInEtcd(endpoint, `/shown/${key}`, value);
-  const module = fileURLToPath(new URL('../support/machines/bank-machine.js', import.meta.url));
+  const module = fileURLToPath(new URL('../support/machines/bank-machine.ts', import.meta.url));
   const up = (prefix: string) => [
     '--state-machine',
     module,
@@ -100,7 +100,7 @@ onCluster('a request id gets its time only after upgrade(), since release 1.4.0 
   const { endpoint } = await etcd.leader();
   for (const { key, value } of storedKeys) await putInEtcd(endpoint, `/timed/${key}`, value);
   const options = optionsAt(etcd, 0, { prefix: '/timed', proposalTimeoutMs: 60_000 });
-  const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
+  const stateMachine = new URL('../support/machines/bank-machine.ts', import.meta.url);
   await using replica = await connectStateMachine({ ...options, stateMachine });
   const bytesAfterId = async (requestId: string): Promise<number> => {
     await replica.client(bank, { requestId }).deposit('bob', 1);

@@ -1,24 +1,25 @@
-/** A temporary copy of the compiled core and of the explorer with one defect planted. */
+/** A temporary copy of the core and of the explorer with one defect planted. */
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { countText, withDefectText } from '../support/defect-text.ts';
 import type { PlantedDefect } from './planted-defects.ts';
 import type { search } from './search.ts';
 
 const COPIED = [
   'src/base/errors',
-  'src/base/random/random.js',
+  'src/base/random/random.ts',
   'src/consensus/raft',
   'src/simulation',
-  'test/consensus/raft/support/state-copy.js',
+  'test/consensus/raft/support/state-copy.ts',
   'test/exploration',
 ];
-const compiled = fileURLToPath(new URL('../../', import.meta.url));
+const root = fileURLToPath(new URL('../../', import.meta.url));
 
-/** How often the defect's text occurs in the compiled file. It must be exactly once. */
+/** How often the defect's text occurs in its file. It must be exactly once. */
 export function occurrences({ file, text }: PlantedDefect): number {
-  return readFileSync(join(compiled, 'src/consensus/raft', `${file}.js`), 'utf8').split(text).length - 1;
+  return countText(readFileSync(join(root, 'src/consensus/raft', `${file}.ts`), 'utf8'), text);
 }
 
 /** The folder exists only during `use`. */
@@ -27,17 +28,11 @@ export async function withDefect<T>(defect: PlantedDefect, use: (planted: typeof
   try {
     writeFileSync(join(folder, 'package.json'), '{"type":"module"}');
     for (const name of COPIED) {
-      cpSync(join(compiled, name), join(folder, name), {
-        recursive: true,
-        filter: (path) => !/\.(map|d\.ts)$/.test(path),
-      });
+      cpSync(join(root, name), join(folder, name), { recursive: true });
     }
-    const path = join(folder, 'src/consensus/raft', `${defect.file}.js`);
-    writeFileSync(
-      path,
-      readFileSync(path, 'utf8').replace(defect.text, () => defect.replacement),
-    );
-    const planted = (await import(pathToFileURL(join(folder, 'test/exploration/search.js')).href)) as {
+    const path = join(folder, 'src/consensus/raft', `${defect.file}.ts`);
+    writeFileSync(path, withDefectText(readFileSync(path, 'utf8'), defect));
+    const planted = (await import(pathToFileURL(join(folder, 'test/exploration/search.ts')).href)) as {
       search: typeof search;
     };
     return use(planted.search);

@@ -18,7 +18,7 @@ export async function exploreAll(options: ExploreOptions): Promise<SearchResult[
   const queue = SCENARIOS.map((_, scenario) => scenario);
   const results: SearchResult[] = [];
   const explore = async (): Promise<void> => {
-    const worker = new Worker(new URL('./explore-worker.js', import.meta.url));
+    const worker = new Worker(new URL('./explore-worker.ts', import.meta.url));
     try {
       for (let scenario = queue.shift(); scenario !== undefined; scenario = queue.shift()) {
         const result = await askWorker(worker, scenario, options);

@@ -18,7 +18,7 @@ const test = suite('planted defects');
 
 for (const defect of PLANTED_DEFECTS) {
   test(`is found: ${defect.name}`, async () => {
-    assert.is(occurrences(defect), 1, `in ${defect.file}.js occurs exactly once: ${defect.text}`);
+    assert.is(occurrences(defect), 1, `in ${defect.file}.ts occurs exactly once: ${defect.text}`);
     const scenario = must(
       SCENARIOS.find(({ name }) => name === defect.scenario),
       'the scenario of the defect',

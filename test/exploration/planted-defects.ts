@@ -1,12 +1,12 @@
 /**
- * Known ways to get Raft wrong, each as a change of the compiled core, with the scenario in which exploration must find
+ * Known ways to get Raft wrong, each as a change of the core, with the scenario in which exploration must find
  * it. `text` occurs exactly once in `file` as `tsc` emits it.
  */
 import { answersBeforeSync } from '../support/runtime/turn-order-defect.ts';
 
 export interface PlantedDefect {
   readonly name: string;
-  /** The path in `src/consensus/raft`, without `.js`. */
+  /** The path in `src/consensus/raft`, without `.ts`. */
   readonly file: string;
   readonly text: string;
   readonly replacement: string;

@@ -68,7 +68,7 @@ test('offers only the helpers, outlives a broker, and ends its calls when it is 
 test('a process that forgets to close it still ends', () =>
   withCluster('forgotten', { nodes: 1, brokers: 1 }, async (cluster) => {
     const program = `
-      const { connectKafka } = await import(${JSON.stringify(new URL('../../src/index.js', import.meta.url))});
+      const { connectKafka } = await import(${JSON.stringify(new URL('../../src/index.ts', import.meta.url))});
       const kafka = await connectKafka({ bootstrapServers: process.argv[1] });
       await kafka.topic('orders').send('from a worker');`;
     const words = ['--input-type=module', '-e', program, cluster.bootstrapServers.join()];

@@ -1,4 +1,4 @@
-/** `node dist/test/kafka-tests/main.js [--kafka] [--lanes N] [--logs FOLDER] [PATTERN...]`: see `README.md`. */
+/** `node test/kafka-tests/main.ts [--kafka] [--lanes N] [--logs FOLDER] [PATTERN...]`: see `README.md`. */
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';

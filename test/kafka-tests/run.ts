@@ -33,7 +33,7 @@ const ISOLATE = ['--map-root-user', '--net', 'sh', '-c', 'PATH=$PATH:/usr/sbin i
 const expected = parseList(readFileSync(join(FOLDER, 'expected-failures.txt'), 'utf8'));
 
 async function collect(plan: Plan, { progress, tell }: Output): Promise<Result[]> {
-  const program = [process.execPath, fileURLToPath(new URL('isolated.js', import.meta.url)), JSON.stringify(plan)];
+  const program = [process.execPath, fileURLToPath(new URL('isolated.ts', import.meta.url)), JSON.stringify(plan)];
   const child = spawn('unshare', [...ISOLATE, ...program], { stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
   const results: Result[] = [];
   let left = new Set<string>();

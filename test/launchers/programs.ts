@@ -2,6 +2,7 @@
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import '../../src/base/platform/build-if-stale.ts';
 import { packed, runProgram } from '../support/project/installed-package.ts';
 import { repositoryRoot } from '../support/project/repository.ts';
 

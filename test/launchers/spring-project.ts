@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
+import { builtFile } from '../../src/base/platform/built-files.ts';
 import { lacks } from '../support/project/downloads.ts';
 import { packed, runProgram } from '../support/project/installed-package.ts';
 import { repositoryRoot } from '../support/project/repository.ts';
@@ -14,13 +15,13 @@ const TIMEOUT_MS = 12 * 60_000;
 export const passInSpring = (count: number, ...flags: string[]): Promise<void> => passIn('spring', count, flags);
 
 export function passUnderRun(count: number, ...flags: string[]): Promise<void> {
-  const conclave = fileURLToPath(new URL('dist/src/cli/main.js', repositoryRoot));
+  const conclave = fileURLToPath(builtFile('src/cli/main.js'));
   return passIn('spring', count, flags, [process.execPath, conclave, 'run', '--brokers=3', '--']);
 }
 
 /** Resolves with the plan of a drill for one fault in each test. */
 export async function planInSpring(...flags: string[]): Promise<string | null> {
-  const conclave = fileURLToPath(new URL('dist/src/cli/main.js', repositoryRoot));
+  const conclave = fileURLToPath(builtFile('src/cli/main.js'));
   return runIn('spring', flags, [
     process.execPath,
     conclave,

@@ -251,7 +251,7 @@ if (isInFull)
             end,
           ),
         );
-      fs.rmSync(pathOf('dist/src/runtime/load-library.js'));
+      fs.rmSync(pathOf('dist/library/load-library.cjs'));
       fs.truncateSync(pathOf('dist/src/cli/main.js'));
       running.child.stdin.write('x');
     } finally {

@@ -7,7 +7,7 @@ import { Worker } from 'node:worker_threads';
 import { GROUP, TARGETS, type Failure } from './inputs.ts';
 import type { InputThreadData, Job, JobResult } from './input-thread.ts';
 
-const threadFile = new URL('./input-thread.js', import.meta.url);
+const threadFile = new URL('./input-thread.ts', import.meta.url);
 const THREADS = 2;
 const GROUPS_PER_JOB = 16;
 /** The limit for one input. No input that ends takes this long. */

@@ -12,7 +12,7 @@ export interface FuzzReport {
 
 /** A round has one request in each version of each API. A flood is a request with a list of thousands of items. */
 export async function fuzzBroker(seed: number, rounds: number, floods: number): Promise<FuzzReport> {
-  const program = fileURLToPath(new URL('kafka-fuzzer.js', import.meta.url));
+  const program = fileURLToPath(new URL('kafka-fuzzer.ts', import.meta.url));
   const words = ['--max-old-space-size=256', program, ...[seed, rounds, floods].map(String)];
   const report = JSON.parse((await promisify(execFile)(process.execPath, words)).stdout) as FuzzReport;
   return { ...report, failures: report.failures.map((failure) => `node ${words.join(' ')}\n${failure}`) };

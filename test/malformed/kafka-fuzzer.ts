@@ -1,7 +1,7 @@
 /**
  * Sends generated requests in every version of every API to a broker that it starts, and prints a report as JSON:
  *
- *     node --max-old-space-size=256 dist/test/malformed/kafka-fuzzer.js SEED ROUNDS FLOODS
+ *     node --max-old-space-size=256 test/malformed/kafka-fuzzer.ts SEED ROUNDS FLOODS
  *
  * A request that the decoder accepts must get a readable response, and any other must close the connection. The broker
  * must not log an error. With an even seed it has access control lists. It is strict for two seeds in four, and may

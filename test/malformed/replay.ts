@@ -1,5 +1,5 @@
 /**
- * Replays one mutated input: `node dist/test/malformed/replay.js KIND SEED NUMBER`. It prints the outcome, and ends
+ * Replays one mutated input: `node test/malformed/replay.ts KIND SEED NUMBER`. It prints the outcome, and ends
  * with exit code 1 if a rule did not hold. The whole group is tried first, since the usual time of its inputs decides
  * which one is slow.
  */

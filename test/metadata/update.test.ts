@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { builtFile } from '../../src/base/platform/built-files.ts';
 import { must } from '../../src/base/errors/assert.ts';
 import { findGroup } from '../../src/metadata/groups/group-image.ts';
 import { findBroker, findTopic } from '../../src/metadata/image.ts';
@@ -79,7 +80,7 @@ test('operations that assign only the present values keep the image', () => {
 
 test('the thread of the metadata store loads immer, and that of a broker does not', () => {
   const hasImmer = (thread: string): boolean =>
-    readFileSync(new URL(`../../threads/${thread}.cjs`, import.meta.url), 'utf8').includes('immer-draftable');
+    readFileSync(builtFile(`threads/${thread}.cjs`), 'utf8').includes('immer-draftable');
   assert.equal(['metadata-store', 'broker'].map(hasImmer), [true, false]);
 });
 

@@ -1,14 +1,14 @@
 /**
- * Lists the mutations of Stryker's instrumenter, and writes a copy of the compiled code that contains some of them, all
+ * Lists the mutations of Stryker's instrumenter, and writes a copy of the source that contains some of them, all
  * switched off. Assertions are left out: their conditions always hold, so no test could notice that one is never
  * evaluated. The wording of messages is left out too.
  */
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Instrumenter } from '@stryker-mutator/instrumenter';
 import { must } from '../../src/base/errors/assert.ts';
 
-const compiled = new URL('../../', import.meta.url);
+const root = new URL('../../', import.meta.url);
 
 type Mutation = Awaited<ReturnType<Instrumenter['instrument']>>['mutants'][number];
 
@@ -56,14 +56,13 @@ const instrument = (files: Parameters<Instrumenter['instrument']>[0]): ReturnTyp
     excludedMutations: [],
     ignorers: [ignorer],
   });
-const compiledPath = (source: string): string => source.replace(/\.ts$/, '.js');
-const readCompiled = (source: string): string => readFileSync(new URL(compiledPath(source), compiled), 'utf8');
+const readSource = (source: string): string => readFileSync(new URL(source, root), 'utf8');
 const identityOf = ({ fileName, location, replacement }: Mutation): string =>
   JSON.stringify([fileName, location, replacement]);
 
 /** `sources`: paths from the root of the repository. */
 export async function listMutants(sources: readonly string[]): Promise<Mutant[]> {
-  const contents = new Map(sources.map((source) => [source, readCompiled(source)]));
+  const contents = new Map(sources.map((source) => [source, readSource(source)]));
   const { mutants } = await instrument(Array.from(contents, ([name, content]) => ({ name, content, mutate: true })));
   const nameOf = namer();
   return mutants
@@ -76,30 +75,33 @@ export async function listMutants(sources: readonly string[]): Promise<Mutant[]>
 
 /** Each switch slows the code down, so the copy has only those at the places of `wanted`. It ends with the process. */
 export async function writeMutatedCopy(wanted: readonly Mutant[], tests: readonly string[]): Promise<MutatedCopy> {
-  const folder = pathToFileURL(`${mkdtempSync(fileURLToPath(new URL('mutation-', compiled)))}/`);
+  // Inside the checkout, the copy finds the packages.
+  mkdirSync(new URL('dist', root), { recursive: true });
+  const folder = pathToFileURL(`${mkdtempSync(fileURLToPath(new URL('dist/mutation-', root)))}/`);
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
-  const options = { recursive: true, filter: (path: string) => !/\.(map|ts)$/.test(path) };
-  for (const name of ['src', 'test']) cpSync(new URL(name, compiled), new URL(name, folder), options);
+  for (const name of ['src', 'test']) cpSync(new URL(name, root), new URL(name, folder), { recursive: true });
+  // No bundle has the mutants, so these tests load none.
+  writeFileSync(new URL('src/base/platform/build-if-stale.ts', folder), '');
   const { files, mutants } = await instrument(
     Array.from(new Set(wanted.map(({ fileName }) => fileName)), (name) => ({
       name,
-      content: readCompiled(name),
+      content: readSource(name),
       mutate: wanted.filter(({ fileName }) => fileName === name).map(({ location }) => location),
     })),
   );
-  for (const { name, content } of files) writeFileSync(new URL(compiledPath(name), folder), content);
+  for (const { name, content } of files) writeFileSync(new URL(name, folder), content);
   replaceUvu(new URL('test/', folder));
   const ids = new Map(mutants.map((mutant) => [identityOf(mutant), mutant.id]));
   return {
     folder,
-    testFiles: tests.map((test) => new URL(compiledPath(test), folder).href),
+    testFiles: tests.map((test) => new URL(test, folder).href),
     mutants: wanted.map((mutant) => ({ ...mutant, id: must(ids.get(identityOf(mutant)), 'the copy has the mutant') })),
   };
 }
 
 function replaceUvu(tests: URL): void {
-  const replacement = `from ${JSON.stringify(new URL('mutation/collected-tests.js', tests))};`;
-  const paths = readdirSync(tests, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.js'));
+  const replacement = `from ${JSON.stringify(new URL('mutation/collected-tests.ts', tests))};`;
+  const paths = globSync('**/*.ts', { cwd: tests });
   for (const file of paths.map((path) => new URL(path, tests)))
     writeFileSync(file, readFileSync(file, 'utf8').replace(/from 'uvu';$/m, replacement));
 }

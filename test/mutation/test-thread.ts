@@ -21,7 +21,7 @@ export class TestThread {
 
   constructor(copy: URL) {
     const options = { stdout: true, stderr: true, resourceLimits: { maxOldGenerationSizeMb: 2048 } };
-    this.#worker = new Worker(new URL('test/mutation/mutant-thread.js', copy), options);
+    this.#worker = new Worker(new URL('test/mutation/mutant-thread.ts', copy), options);
     this.#worker.stdout.resume();
     this.#worker.stderr.resume();
     this.#worker.on('message', (result: TrialResult) => this.#settle(result));

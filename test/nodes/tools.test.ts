@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import '../../src/base/platform/build-if-stale.ts';
 import { must } from '../../src/base/errors/assert.ts';
 import { inRepository } from '../launchers/programs.ts';
 import { eventually } from '../support/deadline.ts';

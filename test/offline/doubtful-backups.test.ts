@@ -25,8 +25,8 @@ import { withDataDir } from '../support/storage/data-dirs.ts';
 const test = suite('doubtful backups');
 const onCluster = onEtcd(test, 'doubtful backups', { size: 1 });
 const PATIENT = { proposalTimeoutMs: 60_000 };
-const LEDGER = new URL('../support/machines/ledger-machine.js', import.meta.url);
-const DEFINE = new URL('../../src/definitions/state-machine.js', import.meta.url);
+const LEDGER = new URL('../support/machines/ledger-machine.ts', import.meta.url);
+const DEFINE = new URL('../../src/definitions/state-machine.ts', import.meta.url);
 
 /** `save` resolves with the text of its failure. */
 async function assertDoubtful(folder: string, cause: RegExp, save: (file: string) => Promise<string>) {

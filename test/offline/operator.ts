@@ -18,7 +18,7 @@ import { damageLog } from '../support/storage/data-dirs.ts';
 const IDS = [1, 2, 3];
 const WAIT = { timeoutMs: 120_000 };
 const OPTIONS = { reuseThreads: true, proposalTimeoutMs: 120_000, snapshotEntries: 100 };
-const KILLED_UPGRADE = fileURLToPath(new URL('killed-upgrade.js', import.meta.url));
+const KILLED_UPGRADE = fileURLToPath(new URL('killed-upgrade.ts', import.meta.url));
 
 type Steps = Record<string, (id: number) => unknown>;
 

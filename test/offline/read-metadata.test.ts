@@ -13,7 +13,7 @@ import { codeOf, registerBrokers, startTestCluster, withCluster } from '../suppo
 import { nodeFolders, withDataDir } from '../support/storage/data-dirs.ts';
 
 const test = suite('read metadata');
-const counterMachine = new URL('../support/machines/counter-machine.js', import.meta.url);
+const counterMachine = new URL('../support/machines/counter-machine.ts', import.meta.url);
 
 /**
  * Returns the cluster's metadata before it stops. All nodes take a snapshot before the topic with the number

@@ -19,8 +19,8 @@ import { ask, servableOf } from '../support/service/service.ts';
 import { withDataDir } from '../support/storage/data-dirs.ts';
 
 const test = suite('request ids beyond the table of results');
-const moduleOf = (name: string) => new URL(`../support/machines/${name}-machine.js`, import.meta.url);
-const DEFINE = new URL('../../src/definitions/state-machine.js', import.meta.url);
+const moduleOf = (name: string) => new URL(`../support/machines/${name}-machine.ts`, import.meta.url);
+const DEFINE = new URL('../../src/definitions/state-machine.ts', import.meta.url);
 const OPTIONS = { nodes: 1, stateMachine: moduleOf('bank'), proposalTimeoutMs: 60_000 };
 
 test('a retry is refused, whatever the option now says, also after a restart, a restore, and over HTTP', () =>

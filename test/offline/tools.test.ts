@@ -23,7 +23,7 @@ import { damageLog, incarnationOf, withDataDir } from '../support/storage/data-d
 import { dumpLog, type DumpedEntry } from '../../src/offline/dump-log.ts';
 
 const test = suite('tools');
-const counterMachine = new URL('../support/machines/counter-machine.js', import.meta.url);
+const counterMachine = new URL('../support/machines/counter-machine.ts', import.meta.url);
 
 /** A stopped cluster of three brokers and a topic that was created under this request id. Returns its state. */
 async function filled(dataDir: string, snapshot = false): Promise<ClusterMetadata> {

@@ -1,5 +1,5 @@
 /**
- * `node dist/test/pairs/main.js [--real | --client NAME] [--from SEED] [--pairs COUNT] [--shrink]
+ * `node test/pairs/main.ts [--real | --client NAME] [--from SEED] [--pairs COUNT] [--shrink]
  * [--replay SEED [--only NUMBERS]]`
  */
 import { parseArgs } from 'node:util';

@@ -65,7 +65,7 @@ export function report(plan: Plan, { what, afterFirst, alone }: Difference, flag
     `after the first test: ${afterFirst}`,
     `alone: ${alone}`,
     ...describePlan(plan),
-    `node dist/test/pairs/main.js ${replay}`,
+    `node test/pairs/main.ts ${replay}`,
   ];
   return [`seed ${plan.seed} differs in: ${what}`, ...lines].join('\n  ');
 }

@@ -2,7 +2,7 @@
  * The build in a small project of the same structure: it rebuilds changed parts, and ignores unfinished output.
  * @long It builds a small project many times.
  */
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -26,7 +26,7 @@ function write(path: string, text: string): void {
 
 /** Returns the build's stderr. Rejects with it where the build fails. Nothing may be on stdout. */
 async function build(checkout = folder, ...flags: string[]): Promise<string> {
-  const { stdout, stderr } = await runProgram(checkout, process.execPath, ['src/build/build.js', '--tests', ...flags]);
+  const { stdout, stderr } = await runProgram(checkout, process.execPath, ['src/build/build.js', ...flags]);
   assert.is(stdout, '');
   return stderr;
 }
@@ -56,21 +56,21 @@ test.before(() => {
   write('src/console/index.html', '<title>small</title>');
   write('src/console/trace/main.tsx', "document.title = 'small';\n");
   write('src/console/state/numbers.ts', 'export {};\n');
-  write('src/runtime/thread.ts', "export { two } from './two.js';\n");
+  write('src/runtime/thread.ts', "export { two } from './two.ts';\n");
   write('src/runtime/two.ts', 'export const two = 2;\n');
   write('src/runtime/load-library.ts', 'export {};\n');
   write('src/runtime/without-break.ts', 'export {};\n');
   write('src/cli/launch/request-thread.ts', 'export {};\n');
   write('src/index.ts', 'export {};\n');
+  for (const guard of ['descendants', 'windows-descendants']) write(`src/base/platform/${guard}.ts`, 'export {};\n');
   write('src/metadata/apply.ts', 'export {};\n');
   write('src/cli/command.ts', 'export {};\n');
   for (const program of ['bench/run.ts', 'bench/index.ts', 'src/simulation/command/main.ts'])
     write(program, 'export {};\n');
-  write('src/service/serve.ts', 'export {};\n');
+  write('src/service/serve.ts', "export { two } from '../runtime/two.ts';\n");
   write('src/simulation/testing.ts', 'export {};\n');
   write('src/definitions/state-machine.ts', 'export {};\n');
-  write('src/cli/main.ts', "import { two } from '../runtime/two.js';\nconsole.log(two);\n");
-  write('test/first.test.ts', "import { two } from '../src/runtime/two.js';\nexport const four: number = 2 * two;\n");
+  write('src/cli/main.ts', 'export {};\n');
   const forVitest = ['vitest', 'vitest-events', 'vitest-fixtures'];
   for (const launcher of ['fixture', 'jest', 'node-test', 'uvu', 'testcontainers', ...forVitest]) {
     write(`src/launchers/node/${launcher}.ts`, 'export {};\n');
@@ -90,7 +90,7 @@ test.before(() => {
 test.after(() => rmSync(folder, { recursive: true, force: true }));
 
 test('an interrupted build is ignored, and the next one builds everything', async () => {
-  const child = spawn(process.execPath, ['src/build/build.js', '--tests'], {
+  const child = spawn(process.execPath, ['src/build/build.js'], {
     cwd: folder,
     detached: true,
     stdio: ['ignore', 'ignore', 'pipe'],
@@ -100,8 +100,8 @@ test('an interrupted build is ignored, and the next one builds everything', asyn
   // Like Ctrl-C, which reaches the compiler as well.
   process.kill(-Number(child.pid), 'SIGINT');
   assert.equal(await ended, [null, 'SIGINT']);
-  assert.match(await build(), /^Building what has changed \(program, threads, library, page, tests\)/);
-  for (const path of ['src/cli/main.js', 'threads/raft-node.cjs', 'page/index.html', 'test/first.test.js']) {
+  assert.match(await build(), /^Building what has changed \(threads, library, page\)/);
+  for (const path of ['src/cli/main.js', 'threads/raft-node.cjs', 'page/index.html']) {
     assert.ok(isThere(`dist/${path}`), path);
   }
 });
@@ -112,17 +112,15 @@ test('without a change it builds and prints nothing', async () => {
 
 test('a change reaches the threads, and the output of a deleted source is deleted', async () => {
   await build(folder, '--types');
-  assert.ok(isThere('dist/src/runtime/two.d.ts'));
+  assert.ok(isThere('dist/types/src/runtime/two.d.ts'));
   write('src/runtime/three.ts', 'export const two = 3;\n');
-  write('src/runtime/thread.ts', "export { two } from './three.js';\n");
-  write('src/cli/main.ts', "import { two } from '../runtime/three.js';\nconsole.log(two);\n");
-  write('test/first.test.ts', 'export {};\n');
+  write('src/runtime/thread.ts', "export { two } from './three.ts';\n");
+  write('src/service/serve.ts', 'export {};\n');
   rmSync(inFolder('src/runtime/two.ts'));
-  assert.match(await build(), /\(program, tests\)/);
+  assert.match(await build(), /\(threads, library\)/);
   assert.match(read('dist/threads/thread.cjs'), 'two = 3');
-  assert.not(isThere('dist/src/runtime/two.js'));
   await build(folder, '--types');
-  assert.not(isThere('dist/src/runtime/two.d.ts'));
+  assert.not(isThere('dist/types/src/runtime/two.d.ts'));
 });
 
 test('a change reaches the bundles of a copied checkout', async () => {
@@ -140,14 +138,14 @@ test('a change reaches the bundles of a copied checkout', async () => {
   }
 });
 
-test("a change of the compiler's options is a change of the program", async () => {
+test("a change of the compiler's options is a change of every part", async () => {
   write('tsconfig.json', read('tsconfig.json').replace('"strict": true', '"strict": true, "removeComments": true'));
-  assert.match(await build(), /\(program, /);
+  assert.match(await build(), /\(threads, library, page\)/);
 });
 
 test('a change reaches the page from a file outside its folder', async () => {
   write('src/base/text/title.ts', "export const title = 'before';\n");
-  write('src/console/trace/main.tsx', "import { title } from '../../base/text/title.js';\ndocument.title = title;\n");
+  write('src/console/trace/main.tsx', "import { title } from '../../base/text/title.ts';\ndocument.title = title;\n");
   write('src/console/tsconfig.json', '{}');
   await build();
   write('src/base/text/title.ts', "export const title = 'after';\n");
@@ -167,7 +165,7 @@ test('a source of the page that is saved during a build reaches the next build',
   write('src/base/text/heading.ts', "export const heading = 'saved first';");
   write(
     'src/console/trace/main.tsx',
-    "import { heading } from '../../base/text/heading.js';\ndocument.title = heading;\n",
+    "import { heading } from '../../base/text/heading.ts';\ndocument.title = heading;\n",
   );
   await build();
   assert.match(read('dist/page/trace.js'), 'saved first');
@@ -178,14 +176,14 @@ test('a source of the page that is saved during a build reaches the next build',
 
 test('a module that changes after the library has bundled it reaches the next build', async () => {
   write('src/index.ts', 'export const seven = 7;\n');
-  await buildAndSave('dist/src/index.js', 'export const eight = 8;\n', 'dist/library/vitest.js');
+  await buildAndSave('src/index.ts', 'export const eight = 8;\n', 'dist/library/vitest.js');
   await build();
   assert.match(read('dist/commonjs/all-exports.cjs'), 'eight = 8');
 });
 
-test('an edit that the compiler has read is undone with its source', async () => {
+test('an edit that the build has read is undone with its source', async () => {
   write('src/cli/main.ts', 'export const nine = 9;\n');
-  await buildAndSave('src/cli/main.ts', 'export const ten = 10;\n', 'dist/program.tsconfig.json');
+  await buildAndSave('src/cli/main.ts', 'export const ten = 10;\n', 'dist/commonjs/package.json');
   assert.match(read('dist/src/cli/main.js'), 'ten = 10');
   write('src/cli/main.ts', 'export const nine = 9;\n');
   await build();
@@ -194,7 +192,7 @@ test('an edit that the compiler has read is undone with its source', async () =>
 
 test('an edit of types alone reaches the source maps of the bundles', async () => {
   const maps = ['dist/threads/thread.cjs.map', 'dist/library/load-library.cjs.map'];
-  write('src/runtime/load-library.ts', "export { two } from './three.js';\n");
+  write('src/runtime/load-library.ts', "export { two } from './three.ts';\n");
   await build();
   const before = maps.map(read);
   write('src/runtime/three.ts', `export type Count = number;\n${read('src/runtime/three.ts')}`);
@@ -203,7 +201,7 @@ test('an edit of types alone reaches the source maps of the bundles', async () =
 });
 
 test('the licence of a bundled package lies beside its bundle, for as long as the bundle has the package', async () => {
-  const licences = (): string[] => listFiles(inFolder('dist')).filter((path) => /licen[cs]e/i.test(path));
+  const licences = (): string[] => listFiles(inFolder('dist')).filter((path) => /\.licen[cs]e/i.test(path));
   const ofLibrary = [
     'commonjs/piscina.LICENSE',
     ...['ansi-regex', 'get-east-asian-width', 'string-width', 'strip-ansi'].map((name) => `library/${name}.license`),
@@ -228,13 +226,13 @@ test('a bundled package without a licence fails the build', async () => {
 });
 
 test('a missing output file is written again', async () => {
-  rmSync(inFolder('dist/src/runtime/three.js'));
+  rmSync(inFolder('dist/threads/broker.cjs'));
   await build();
-  assert.ok(isThere('dist/src/runtime/three.js'));
+  assert.ok(isThere('dist/threads/broker.cjs'));
 });
 
 for (const [part, flags, source, problem] of [
-  ['program', [], 'export const two = ;', /main\.ts\(1,20\): error TS1109/],
+  ['library', [], 'export const two = ;', /main\.ts:1:20/],
   ['types', ['--types'], "export const two: number = 'two';", /main\.ts\(1,14\): error TS2322/],
 ] as const) {
   test(`a failed build of the ${part} names the file and the part until the error is fixed`, async () => {
@@ -251,10 +249,24 @@ for (const [part, flags, source, problem] of [
   });
 }
 
-test('a type error does not keep a test from running', async () => {
-  write('test/first.test.ts', "export const four: number = 'four';\n");
-  assert.match(await build(), '(tests)');
-  assert.match(read('dist/test/first.test.js'), "four = 'four'");
+test('a type error does not keep the bundles from being built', async () => {
+  write('src/cli/main.ts', "export const four: number = 'four';\n");
+  assert.match(await build(), '(library)');
+  assert.match(read('dist/src/cli/main.js'), 'four = "four"');
+});
+
+test('builds that start together leave the bundles complete', async () => {
+  write('src/runtime/three.ts', 'export const two = 11;\n');
+  await Promise.all([build(), build(), build()]);
+  assert.match(read('dist/threads/thread.cjs'), 'two = 11');
+  assert.is(await build(), '');
+});
+
+test('the lock of a killed build does not hold up the next one', async () => {
+  write('dist/build.lock', String(spawnSync('true').pid));
+  write('src/runtime/three.ts', 'export const two = 12;\n');
+  await build();
+  assert.match(read('dist/threads/thread.cjs'), 'two = 12');
 });
 
 test.run();

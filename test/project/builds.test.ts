@@ -20,7 +20,7 @@ const quiet = ['--no-audit', '--no-fund', '--offline'];
 /** Like the real build, it needs the development packages, and creates only missing output. */
 const BUILD = `
 import fs from 'node:fs';
-fs.accessSync('node_modules/typescript-native');
+fs.accessSync('node_modules/rolldown');
 if (!fs.existsSync('dist')) {
   fs.mkdirSync('dist');
   fs.writeFileSync('dist/program', '');
@@ -28,8 +28,8 @@ if (!fs.existsSync('dist')) {
 }
 `;
 const LOCKED = {
-  compiler: { name: 'typescript-native', version: '1.0.0', dev: true },
-  'node_modules/typescript-native': { resolved: 'compiler', link: true },
+  bundler: { name: 'rolldown', version: '1.0.0', dev: true },
+  'node_modules/rolldown': { resolved: 'bundler', link: true },
 };
 let folder = '';
 let clone = '';
@@ -44,7 +44,7 @@ test.before.each(async () => {
   await runProgram(folder, 'tar', ['czf', 'needed.tgz', 'package']);
   const dependencies = { needed: `file:${join(folder, 'needed.tgz')}` };
   const needed = { 'node_modules/needed': { version: '1.0.0', resolved: dependencies.needed } };
-  const devDependencies = { 'typescript-native': 'file:compiler' };
+  const devDependencies = { rolldown: 'file:bundler' };
   const manifest = {
     name: 'built',
     version: '1.0.0',
@@ -54,11 +54,11 @@ test.before.each(async () => {
     dependencies,
     devDependencies,
   };
-  mkdirSync(join(clone, 'compiler'));
-  writeFileSync(join(clone, 'compiler/package.json'), '{ "name": "typescript-native", "version": "1.0.0" }');
-  cpSync(new URL('src/build/prepare.js', repositoryRoot), join(clone, 'src/build/prepare.js'));
-  mkdirSync(join(clone, 'src/build'), { recursive: true });
-  writeFileSync(join(clone, 'src/build/build.js'), BUILD);
+  mkdirSync(join(clone, 'bundler'));
+  writeFileSync(join(clone, 'bundler/package.json'), '{ "name": "rolldown", "version": "1.0.0" }');
+  for (const path of ['prepare.ts', 'run.js', 'node-version.js'].map((name) => `src/build/${name}`))
+    cpSync(new URL(path, repositoryRoot), join(clone, path));
+  writeFileSync(join(clone, 'src/build/rebuild.ts'), BUILD);
   writeFileSync(join(clone, 'package.json'), JSON.stringify(manifest));
   writeFileSync(
     join(clone, 'package-lock.json'),

@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { runProgram } from '../support/project/installed-package.ts';
 
 const test = suite('imports under CommonJS');
-const root = fileURLToPath(new URL('../../../', import.meta.url));
+const root = fileURLToPath(new URL('../../', import.meta.url));
 const compilerOptions = { module: ts.ModuleKind.CommonJS, esModuleInterop: true };
 
 const EXPORTS = {

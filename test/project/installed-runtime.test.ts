@@ -177,7 +177,7 @@ test('packing refuses an unknown name, and without Maven says what to install or
     runProgram(fileURLToPath(repositoryRoot), 'env', [
       'PATH=',
       process.execPath,
-      'dist/src/build/package/main.js',
+      'src/build/package/main.ts',
       name,
     ]).then(
       () => 'it succeeded',

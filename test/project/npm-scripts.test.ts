@@ -7,11 +7,12 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import '../../src/base/platform/build-if-stale.ts';
 import { must } from '../../src/base/errors/assert.ts';
 import { withDeadline } from '../support/deadline.ts';
 import { readProjectFile, repositoryRoot } from '../support/project/repository.ts';
 
-const RUNNER = 'dist/src/build/run.js';
+const RUNNER = 'src/build/run.js';
 const inRoot = { cwd: repositoryRoot, encoding: 'utf8' } as const;
 
 const test = suite('npm scripts');
@@ -52,6 +53,14 @@ test('the command names the version that it needs if Node is too old', () => {
   const { status, stdout, stderr } = spawnSync(process.execPath, [...aged, 'dist/src/cli/main.js', 'up'], inRoot);
   const found = `${process.execPath} is Node ${process.versions.node}`;
   assert.equal([status, stdout, stderr], [1, '', `conclave: Conclave requires Node 26 or later, but ${found}.\n`]);
+});
+
+test('so do the build and each script, although such a Node cannot read TypeScript', () => {
+  const aged = `data:text/javascript,Object.defineProperty(process.versions, 'node', { value: '20.1.0' })`;
+  for (const words of [['src/build/build.js'], [RUNNER, 'test/run.ts', '--help']]) {
+    const { status, stderr } = spawnSync(process.execPath, ['--no-strip-types', '--import', aged, ...words], inRoot);
+    assert.equal([status, stderr], [1, 'The build needs Node 26 or later, but this is Node 20.1.0.\n']);
+  }
 });
 
 test('so does the library, before it starts a thread', () => {

@@ -1,10 +1,8 @@
 /** The one list of files, `files` in package.json, from which npm's tarball and the runtime are both made. */
-import { readFileSync } from 'node:fs';
-import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { listContents } from '../../src/build/package/contents.ts';
+import '../../src/base/platform/build-if-stale.ts';
 import { readRuntime } from '../../src/build/package/runtime.ts';
 import { listFiles } from '../support/project/installed-package.ts';
 import { repositoryRoot } from '../support/project/repository.ts';
@@ -37,19 +35,6 @@ test('the runtime has the sources that the program reads and the licences of the
     paths.filter((path) => /\.(md|png|ts|map)$|^test\/|^dist\/(test|src\/(build|launchers|console))\//.test(path)),
     [],
   );
-});
-
-test('the few modules outside the bundles come with all that they import', () => {
-  const shipped = listContents().filter((path) => path.startsWith('dist/src/'));
-  const imported = shipped.flatMap((path) =>
-    Array.from(readFileSync(path, 'utf8').matchAll(/(?:from |import\()'(\.[^']+)'/g), ([, target = '']) =>
-      posix.join(posix.dirname(path), target),
-    ),
-  );
-  const entries = ['cli/main', 'base/platform/descendants', 'base/platform/windows-descendants'].map(
-    (name) => `dist/src/${name}.js`,
-  );
-  assert.equal(shipped, [...new Set([...entries, ...imported])].sort());
 });
 
 test.run();

@@ -8,6 +8,7 @@ import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { builtFile } from '../../src/base/platform/built-files.ts';
 import { must } from '../../src/base/errors/assert.ts';
 import {
   installPackage,
@@ -36,7 +37,7 @@ const isManual = (path: string): boolean =>
 /** Files that are neither documents nor programs, nor types of a program. */
 function surplusIn(files: readonly string[]): string[] {
   const isBuilt = (path: string): boolean =>
-    /^dist\/(?!test\/|actors\/|packages\/|src\/(build|launchers\/generator)\/)/.test(path);
+    /^dist\/(?!test\/|actors\/|packages\/|declarations\/|src\/(?!cli\/main\.js))/.test(path);
   const isKept = (path: string): boolean => !/\.(map|tsbuildinfo)$|(^|\/)\./.test(path);
   const isTyped = (path: string): boolean =>
     !/\.[cm]?ts$/.test(path) || /^dist\/(types|commonjs)\/.*\.d\.ts$/.test(path);
@@ -81,7 +82,7 @@ function brokenLinksIn(files: readonly string[], read: (path: string) => string)
 const files = suite('package files');
 
 files('the command is built as a program: npx makes its link once, and whatever is built later must run by it', () => {
-  accessSync(new URL('dist/src/cli/main.js', repositoryRoot), constants.X_OK);
+  accessSync(builtFile('src/cli/main.js'), constants.X_OK);
 });
 
 files('tests, maps, sources and what the compiler notes are surplus', () => {
@@ -99,7 +100,7 @@ files('tests, maps, sources and what the compiler notes are surplus', () => {
   ];
   const kept = [
     'package.json',
-    'dist/src/index.js',
+    'dist/src/cli/main.js',
     'dist/types/src/index.d.ts',
     'dist/threads/a.cjs',
     'dist/page/a.css',

@@ -51,7 +51,7 @@ async function run(cwd: string, ...words: string[]): Promise<string> {
 }
 
 const release = (...words: string[]): Promise<string> =>
-  run(checkout, process.execPath, 'dist/src/build/package/release/main.js', ...words);
+  run(checkout, process.execPath, 'src/build/package/release/main.ts', ...words);
 const refusalOf = (...words: string[]): Promise<string> =>
   release(...words).then(
     () => 'it succeeded',
@@ -64,9 +64,7 @@ function write(path: string, content: string | Uint8Array): void {
 }
 
 async function copyCheckout(): Promise<void> {
-  const built = ['src', 'page', 'library', 'commonjs', 'threads', 'programs', 'types', 'bench'].map(
-    (name) => `dist/${name}`,
-  );
+  const built = ['src', 'page', 'library', 'commonjs', 'threads', 'programs', 'types'].map((name) => `dist/${name}`);
   for (const path of [...must(listTrackedFiles(), 'this is a clone'), ...built]) {
     cpSync(join(root, path), join(checkout, path), { recursive: true });
   }

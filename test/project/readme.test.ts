@@ -14,6 +14,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import '../../src/base/platform/build-if-stale.ts';
 import { must } from '../../src/base/errors/assert.ts';
 import { isInFull } from '../support/in-full.ts';
 import { readBank, readCodeBlocks, readPages } from '../support/project/pages.ts';

@@ -30,7 +30,7 @@ function writeCheckout(repository?: string): void {
 }
 
 function run(program: string, ...words: string[]): { status: number | null; stdout: string; stderr: string } {
-  const path = fileURLToPath(new URL(`dist/src/build/package/${program}`, repositoryRoot));
+  const path = fileURLToPath(new URL(`src/build/package/${program}`, repositoryRoot));
   const env = { HOME: join(folder, 'home'), USERPROFILE: join(folder, 'home') };
   return spawnSync(process.execPath, [path, ...words], { cwd: folder, env, encoding: 'utf8' });
 }
@@ -72,21 +72,21 @@ test('the Maven group and the Go module follow from the host, the owner and the 
 test('without an address and secrets, a release names all that is missing and does nothing', () => {
   writeCheckout();
   for (const words of [[], ['--publish']]) {
-    const { status, stdout } = run('release/main.js', ...words);
+    const { status, stdout } = run('release/main.ts', ...words);
     assert.is(status, 1);
     for (const name of ['"repository"', 'NPM_TOKEN', 'PYPI_TOKEN', 'CENTRAL_PASSWORD', 'GPG_PRIVATE_KEY', 'GH_TOKEN']) {
       assert.match(stdout, `Missing: ${name}`);
     }
     assert.match(stdout, /Missing: the program twine, for pypi\n[^]*Nothing was published/);
   }
-  assert.not.match(run('release/main.js', 'go').stdout, 'TOKEN');
-  assert.match(run('release/main.js', 'cpan').stderr, /^Unknown target "cpan"\.\nUsage: /);
+  assert.not.match(run('release/main.ts', 'go').stdout, 'TOKEN');
+  assert.match(run('release/main.ts', 'cpan').stderr, /^Unknown target "cpan"\.\nUsage: /);
 });
 
 test('the labels of the image name the address only if there is one, and ~ is the home folder', () => {
   const labelsWith = (repository?: string): string => {
     writeCheckout(repository);
-    assert.is(run('main.js', '--out', '~/packages', 'containerfile').status, 0);
+    assert.is(run('main.ts', '--out', '~/packages', 'containerfile').status, 0);
     return readFileSync(join(folder, 'home/packages/Containerfile'), 'utf8');
   };
   assert.not.match(labelsWith(), /image\.(source|url)|\r/);

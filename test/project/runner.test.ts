@@ -4,10 +4,10 @@
 import { spawn } from 'node:child_process';
 import {
   copyFileSync,
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
-  readFileSync,
   renameSync,
   rmSync,
   symlinkSync,
@@ -18,6 +18,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { builtFile } from '../../src/base/platform/built-files.ts';
 import { eventually } from '../support/deadline.ts';
 import { runProgram } from '../support/project/installed-package.ts';
 import { runSideBySide } from '../support/runner/side-by-side.ts';
@@ -77,13 +78,13 @@ runner('the summary of a failure names each failing test with its error, and not
   assert.not.match(summary, 'chatter');
 });
 
-runner('the stack trace of a failure names the line of the TypeScript', async () => {
+runner('the stack trace of a failure in a bundle names the line of the TypeScript', async () => {
   const { output } = await runSample(
-    `import { must } from '${import.meta.resolve('../../src/base/errors/assert.js')}';
-     sample('a', () => must(undefined, 'nothing')); sample.run();`,
+    `import { defineStateMachine } from '${builtFile('library/state-machine.js').href}';
+     sample('a', () => defineStateMachine()); sample.run();`,
   );
-  const [, path = '', line] = /(\/\S+\/src\/base\/errors\/assert\.ts):(\d+):\d+/.exec(output) ?? [];
-  assert.match(readFileSync(path, 'utf8').split('\n')[Number(line) - 1] ?? '', 'throw new');
+  assert.match(output, /\/src\/definitions\/\S+\.ts:\d+:\d+/);
+  assert.not.match(output, '.cjs:');
 });
 
 runner('the CPU time of a file includes that of its child processes', async () => {
@@ -191,18 +192,18 @@ async function failureOf(program: string, ...words: string[]): Promise<string> {
 
 /** Copies the runner into `folder`, with `test/once.test.ts` as the only test file. Returns the runner's path. */
 function copyRunner(code: string): string {
-  const built = join(folder, 'dist/test');
-  rmSync(built, { recursive: true, force: true });
-  for (const path of ['dist/test', 'test', 'src/build', 'actors', 'bench'])
-    mkdirSync(join(folder, path), { recursive: true });
-  const compiled = new URL('../', import.meta.url);
-  for (const name of ['run.js', 'options.js', 'test-files.js', 'watch.js'])
-    copyFileSync(new URL(name, compiled), join(built, name));
-  symlinkSync(fileURLToPath(new URL('support', compiled)), join(built, 'support'));
+  const tests = join(folder, 'test');
+  rmSync(tests, { recursive: true, force: true });
+  for (const path of ['test', 'src/build', 'actors', 'bench']) mkdirSync(join(folder, path), { recursive: true });
+  const originals = new URL('../', import.meta.url);
+  for (const name of ['run.ts', 'options.ts', 'test-files.ts', 'watch.ts'])
+    copyFileSync(new URL(name, originals), join(tests, name));
+  symlinkSync(fileURLToPath(new URL('support', originals)), join(tests, 'support'));
+  if (!existsSync(join(folder, 'node_modules')))
+    symlinkSync(fileURLToPath(new URL('../node_modules', originals)), join(folder, 'node_modules'));
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
-  writeFileSync(join(folder, 'test/once.test.ts'), '');
-  writeFileSync(join(built, 'once.test.js'), code);
-  return join(built, 'run.js');
+  writeFileSync(join(tests, 'once.test.ts'), code);
+  return join(tests, 'run.ts');
 }
 
 runner('a test file is named by a relative or an absolute path, from any folder', async () => {
@@ -210,7 +211,6 @@ runner('a test file is named by a relative or an absolute path, from any folder'
   for (const [cwd, path] of [
     ['.', './test/once.test.ts'],
     ['.', join(folder, 'test/once.test.ts')],
-    ['.', 'dist/test/once.test.js'],
     ['test', '.'],
   ] as const) {
     const { stdout } = await runProgram(join(folder, cwd), process.execPath, [program, path]);
@@ -234,10 +234,7 @@ runner('--bail ends the other processes at the first failure, and starts no more
   const program = copyRunner(`${opening}sample('a', () => { throw new Error('no'); }); sample.run();`);
   const waiting = `${opening}sample('a', () => new Promise(() => setInterval(() => {}, 1000))); sample.run();`;
   const names = Array.from({ length: 40 }, (_, number) => `waits-${number}.test`);
-  for (const name of names) {
-    writeFileSync(join(folder, `test/${name}.ts`), '');
-    writeFileSync(join(folder, `dist/test/${name}.js`), waiting);
-  }
+  for (const name of names) writeFileSync(join(folder, `test/${name}.ts`), waiting);
   const output = await runProgram(folder, process.execPath, [program, '--bail']).then(() => '', String);
   for (const name of names) rmSync(join(folder, `test/${name}.ts`));
   assert.match(output, /left out: 40 processes, because of --bail\n[^]*\n0 passed, 1 failed\n$/);
@@ -277,12 +274,8 @@ runner('a mark in its opening comment gives a file a process of its own', () => 
   });
 });
 
-runner('--watch builds and runs again after each change', async () => {
+runner('--watch runs again after each change', async () => {
   const program = copyRunner('');
-  writeFileSync(
-    join(folder, 'src/build/build.js'),
-    "(await import('node:fs')).copyFileSync('test/once.test.ts', 'dist/test/once.test.js');",
-  );
   const child = spawn(process.execPath, [program, '--watch', 'once'], { stdio: ['ignore', 'pipe', 'ignore'] });
   let output = '';
   child.stdout.on('data', (chunk) => (output += String(chunk)));
@@ -299,9 +292,25 @@ runner('--watch builds and runs again after each change', async () => {
   }
 });
 
+runner('the bundles are built once and only for a test that needs them, also without the runner', async () => {
+  const passing = `${opening}sample('a', () => {}); sample.run();`;
+  const program = copyRunner(passing);
+  const guard = 'src/base/platform/build-if-stale.ts';
+  cpSync(new URL(`../../${guard}`, import.meta.url), join(folder, guard));
+  writeFileSync(join(folder, 'src/build/build.js'), "console.error('built');");
+  writeFileSync(join(folder, 'test/threads.test.ts'), `import '../${guard}';\n${passing}`);
+  const node = (...words: string[]) => runProgram(folder, process.execPath, words);
+  assert.is((await node(program, 'once')).stderr, '');
+  const { stdout, stderr } = await node(program, 'threads', '--verbose');
+  assert.equal([stderr, stdout.includes('built')], ['built\n', false]);
+  assert.is((await node('test/threads.test.ts')).stderr, 'built\n');
+  writeFileSync(join(folder, 'src/build/build.js'), 'process.exit(1);');
+  assert.match(await node('test/threads.test.ts').then(() => '', String), 'The bundles could not be built');
+});
+
 runner('--help and a wrong option print the usage, without a stack trace', async () => {
   assert.match((await runProgram(folder, process.execPath, [copyRunner(''), '--help'])).stdout, /^Usage: npm test/);
-  const refusal = await failureOf('run.js', '--wach');
+  const refusal = await failureOf('run.ts', '--wach');
   assert.match(refusal, /Unknown option '--wach'\.\n\nUsage: npm test/);
   assert.not.match(refusal, /\n +at /);
 });
@@ -316,7 +325,7 @@ runner('what was left out is named at the end, and fails the run in CI', async (
 
 runner('a part of a path that no file has is a failure', async () => {
   assert.match(
-    await failureOf('run.js', 'project/nothing'),
+    await failureOf('run.ts', 'project/nothing'),
     /no test file matches project\/nothing\n[^]*\n0 passed, 1 failed$/,
   );
 });
@@ -326,7 +335,7 @@ runner.run();
 const silence = suite('a silent test process');
 
 silence('is reported with its running test', async () => {
-  const output = '/shop/dist/test/a.test.js\n one  •   (1 / 1)\n  Total: 1\n/shop/dist/test/b.test.js\n two  • ✘ ';
+  const output = '/shop/test/a.test.ts\n one  •   (1 / 1)\n  Total: 1\n/shop/test/b.test.ts\n two  • ✘ ';
   const line = await new Promise((resolve) => watchSilence(1, resolve).onOutput(output));
   assert.is(line, 'silent for 0.001 s, in test 3 of test/b.test.ts');
 });

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import '../../src/base/platform/build-if-stale.ts';
 import { withDataDir } from '../support/storage/data-dirs.ts';
 import { isInFull } from '../support/in-full.ts';
 import { readCodeBlocks } from '../support/project/pages.ts';
@@ -29,7 +30,7 @@ const follow = (page: string, ...names: string[]) =>
     symlinkSync(root, join(cwd, 'node_modules/conclave'));
     for (const name of ['.bin', '@types', 'uvu'])
       symlinkSync(join(root, 'node_modules', name), join(cwd, 'node_modules', name));
-    execSync('node src/build/build.js --tests --types', { cwd: root });
+    execSync('node src/build/build.js --types', { cwd: root });
     const commands = blocks.find(({ code }) => code.includes('npx tsc'))?.code ?? '';
     return execSync(`set -e\n${commands}`, { cwd, encoding: 'utf8' });
   });

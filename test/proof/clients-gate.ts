@@ -10,7 +10,7 @@ const RUN_ALONE = new Set([LIVING_SERVICES, SLOW_SERVICES]);
 
 export const gate: Gate = async (options) => {
   const marked = markedFiles('clients', options.size).filter((path) => !RUN_ALONE.has(path));
-  const run = { gate: 'clients', runner: '../run.js' };
+  const run = { gate: 'clients', runner: '../run.ts' };
   const waiting = { ...run, variables: { [EAGER]: 'false' } };
   if (options.size === 'quick')
     return [await runTests({ ...waiting, goal: 'the clients that CI leaves out', words: marked }, options)];

@@ -28,7 +28,7 @@ const detectors: readonly DetectorName[] = [
 
 export const gate: Gate = async ({ size, progress, tell }) => {
   const stale = SEEDED_DEFECTS.filter((defect) => occurrences(defect) !== 1);
-  for (const { name, file, text } of stale) tell(`does not occur exactly once in ${file}.js: ${name}\n${text}`);
+  for (const { name, file, text } of stale) tell(`does not occur exactly once in ${file}.ts: ${name}\n${text}`);
   let done = 0;
   const recorded = resultsInTable();
   // A quick proof tries the recorded seeds first. The others measure how many seeds a search needs.

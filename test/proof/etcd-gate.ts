@@ -12,5 +12,5 @@ export const gate: Gate = async (options) => {
   const variables = { PATH: [dirname(await buildWithGo('etcd', ETCD)), process.env['PATH']].join(delimiter) };
   const words = ['consensus/engine/etcd', 'etcd/access', 'etcd/outages', ...markedFiles('etcd', options.size)];
   const goal = `the engine on etcd ${ETCD.version}`;
-  return [await runTests({ gate: 'etcd', goal, runner: '../run.js', words, variables }, options)];
+  return [await runTests({ gate: 'etcd', goal, runner: '../run.ts', words, variables }, options)];
 };

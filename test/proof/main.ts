@@ -1,5 +1,5 @@
 /**
- * The proof: `node dist/test/proof/main.js [--only NAME[,NAME]] [--quick | --long] [--resume] [-o json]`. Runs the
+ * The proof: `node test/proof/main.ts [--only NAME[,NAME]] [--quick | --long] [--resume] [-o json]`. Runs the
  * gates of this folder one after another, the shortest first, and prints one table: gate, goal, result, and the best
  * published result of an established system for the same kind of work. A gate that misses its count fails. `--resume`
  * skips the gates that have passed on the same code.

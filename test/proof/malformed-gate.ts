@@ -13,7 +13,7 @@ export const gate: Gate = async ({ size, progress, tell }) => {
   const result = await tryInputs({ inputs: inputs, seed: SEED }, progress);
   for (const { kind, seed, number, problem } of result.failures) {
     tell(`${kind} ${number}: ${problem}`);
-    tell(`  again: node dist/test/malformed/replay.js ${kind} ${seed} ${number}`);
+    tell(`  again: node test/malformed/replay.ts ${kind} ${seed} ${number}`);
   }
   const isSound = result.failures.length === 0;
   const count = (value: number): string => value.toLocaleString('en');

@@ -3,6 +3,6 @@ import type { Gate } from './gate.ts';
 import { markedFiles, runTests } from './run-tests.ts';
 
 export const gate: Gate = async (options) => {
-  const run = { runner: '../run.js', words: markedFiles('marked', options.size) };
+  const run = { runner: '../run.ts', words: markedFiles('marked', options.size) };
   return [await runTests({ gate: 'marked', goal: 'the other files that are marked for the proof', ...run }, options)];
 };

@@ -3,6 +3,6 @@ import type { Gate } from './gate.ts';
 import { markedFiles, runTests } from './run-tests.ts';
 
 export const gate: Gate = async (options) => {
-  const run = { runner: '../run.js', words: markedFiles('packages', options.size) };
+  const run = { runner: '../run.ts', words: markedFiles('packages', options.size) };
   return [await runTests({ gate: 'packages', goal: 'the packages, installed and published', ...run }, options)];
 };

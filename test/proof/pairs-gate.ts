@@ -4,7 +4,7 @@ import { checkReal, checkSimulated } from '../pairs/reports.ts';
 import type { Gate, GateRow } from './gate.ts';
 import { inThread } from './in-thread.ts';
 
-const REPORTS = import.meta.resolve('../pairs/reports.js');
+const REPORTS = import.meta.resolve('../pairs/reports.ts');
 const PAIRS = {
   quick: { simulated: 200, real: 8, slow: 2 },
   full: { simulated: 5_000, real: 200, slow: 20 },

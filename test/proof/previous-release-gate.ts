@@ -78,16 +78,16 @@ async function fillCopy(copy: string): Promise<void> {
   await runProgram(root, 'git', ['archive', `--output=${archive}`, PREVIOUS_RELEASE, ...FROM_RELEASE]);
   await runProgram(copy, 'tar', ['-xf', archive]);
   // A user who upgrades changes the version in a build file too.
-  await runProgram(copy, process.execPath, ['dist/src/build/package/named-versions.js', '--write']);
+  await runProgram(copy, process.execPath, ['src/build/package/named-versions.ts', '--write']);
 }
 
 async function runFiles(copy: string, files: readonly string[], { tell }: GateOptions): Promise<Reports> {
-  await runProgram(copy, process.execPath, ['src/build/build.js', '--tests']);
+  await runProgram(copy, process.execPath, ['src/build/build.js']);
   // The tests take the recipes from the package, and that of an earlier run lacks the edits.
   process.env[PACKAGES] = makePackagesFolder();
   const reports = new Map<string, TestReport>();
   const run = async (file: string): Promise<void> => {
-    const report = await runTestFiles([join(copy, 'dist/test', file.replace(/\.ts$/, '.js'))], TIMEOUT_MS);
+    const report = await runTestFiles([join(copy, 'test', file)], TIMEOUT_MS);
     reports.set(file, report);
     tell(`  ${file}: ${report.passed} passed, ${report.failed} failed, ${report.elapsedMs} ms`);
   };

@@ -31,8 +31,8 @@ async function stop(child: ChildProcess): Promise<void> {
 
 /** Returns the gate's rows. If it ended without any, returns a single one with the reason. */
 export async function runGate({ name, limitMs, size, progress, tell }: GateRun): Promise<readonly GateRow[]> {
-  const program = fileURLToPath(new URL('gate-process.js', import.meta.url));
-  const gate = new URL(`${name}-gate.js`, import.meta.url).href;
+  const program = fileURLToPath(new URL('gate-process.ts', import.meta.url));
+  const gate = new URL(`${name}-gate.ts`, import.meta.url).href;
   // The gate has its own process group, so that everything it starts ends with it. Its own output is not part of the
   // table.
   const child = fork(program, [gate, size], {

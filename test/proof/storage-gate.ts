@@ -9,8 +9,8 @@ import { flipTail, truncateTail, zeroSectors } from '../consensus/storage/log-ta
 import type { Gate, GateOptions, GateRow } from './gate.ts';
 import { inThread } from './in-thread.ts';
 
-const LOG_TAIL = import.meta.resolve('../consensus/storage/log-tail.js');
-const EVERY_CALL = import.meta.resolve('../simulation/disk/every-disk-call.js');
+const LOG_TAIL = import.meta.resolve('../consensus/storage/log-tail.ts');
+const EVERY_CALL = import.meta.resolve('../simulation/disk/every-disk-call.ts');
 
 export const gate: Gate = async (options) => {
   options.progress('a log damaged in every way, a crash at every disk call');

@@ -7,5 +7,5 @@ export const gate: Gate = async (options) => {
   const all = findTestFiles().flatMap(({ path }) => (path.startsWith('windows/') ? [`test/${path}`] : []));
   const words = options.size === 'quick' ? markedFiles('windows', 'quick') : all;
   const goal = `${words.length} files of tests for Windows, in Wine`;
-  return [await runTests({ gate: 'windows', goal, runner: '../run.js', words }, options)];
+  return [await runTests({ gate: 'windows', goal, runner: '../run.ts', words }, options)];
 };

@@ -7,9 +7,9 @@ import { promisify } from 'node:util';
 import { Script } from 'node:vm';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { builtFile } from '../../src/base/platform/built-files.ts';
 import { createBundleLoader } from '../../src/runtime/code-cache.ts';
 import { eventually } from '../support/deadline.ts';
-import { repositoryRoot } from '../support/project/repository.ts';
 
 const folder = fs.mkdtempSync(join(tmpdir(), 'conclave-code-cache-'));
 const cache = join(folder, 'cache');
@@ -95,7 +95,7 @@ test('a missing bundle causes the usual error of Node', () => {
 
 /** Sends a message in a new process, which stays until the first code is due. Returns the offset. */
 async function send(named: string, afterImport = ''): Promise<string> {
-  const program = `const { startCluster } = await import('${new URL('dist/library/index.js', repositoryRoot).href}');
+  const program = `const { startCluster } = await import('${builtFile('library/index.js').href}');
     ${afterImport}
     const cluster = await startCluster({ nodes: 1, brokers: 1 });
     await new Promise((resolve) => setTimeout(resolve, 50));

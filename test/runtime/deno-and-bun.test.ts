@@ -6,6 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import '../../src/base/platform/build-if-stale.ts';
 import { installRuntime } from '../support/project/downloads.ts';
 import { installPackage, runProgram } from '../support/project/installed-package.ts';
 

@@ -11,22 +11,22 @@ import * as assert from 'uvu/assert';
 import { withDataDir } from '../support/storage/data-dirs.ts';
 
 const test = suite('a new actor');
-const root = fileURLToPath(new URL('../../../', import.meta.url));
+const root = fileURLToPath(new URL('../../', import.meta.url));
 const read = (path: string) => fs.readFileSync(join(root, path), 'utf8');
 
 const [row = '', actor = '', use = ''] = Array.from(
   read('actors/README.md').matchAll(/```ts\n(.*?)```/gs),
   ([, code]) => code,
 );
-const host = `import { createActorSystem } from '../src/runtime/actor-system.js';
-import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.js';
+const host = `import { createActorSystem } from '../src/runtime/actor-system.ts';
+import type { ClusterActors } from '../src/cluster/hosts/cluster-actors.ts';
 const system = createActorSystem<ClusterActors>(null);
 const callTimeoutMs = 60_000;
 ${use}`;
 
 const TABLE = 'src/cluster/hosts/cluster-actors';
 const actorOf = (kind: string) =>
-  `import('../src/runtime/actor-system.js').Actor<import('../${TABLE}.js').ClusterActors['${kind}']>`;
+  `import('../src/runtime/actor-system.ts').Actor<import('../${TABLE}.ts').ClusterActors['${kind}']>`;
 const MISTAKES: readonly (readonly [source: string, error: RegExp])[] = [
   [host.replace('start:', 'strat:'), /'strat' does not exist/],
   [host.replace('{ totals }', '{ total: totals }'), /'total' does not exist/],
@@ -65,8 +65,10 @@ test('the example runs, and the compiler refuses each mistake', () =>
     for (const [index, [, expected]] of MISTAKES.entries())
       assert.match(errors.filter((line) => line.includes(`mistake-${index}`)).join(), expected);
 
-    node('-e', "import('./src/build/bundles.js').then(({ bundleThreads }) => bundleThreads(() => {}))");
-    const { stdout, stderr } = node('dist/test/host.js');
+    // The copy has only this actor, so only its threads can be built.
+    fs.writeFileSync(join(cwd, 'src/base/platform/build-if-stale.ts'), '');
+    node('-e', "import('./src/build/bundles.ts').then(({ bundleThreads }) => bundleThreads(() => {}))");
+    const { stdout, stderr } = node('test/host.ts');
     assert.is(stdout, '3\nstopped at 3\n', stderr);
   }));
 

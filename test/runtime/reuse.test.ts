@@ -67,7 +67,7 @@ test('a thread that was paused is not reused', async () => {
 });
 
 test("a user's module neither gets nor leaves a used thread", async () => {
-  const options = { nodes: 1, stateMachine: new URL('../support/machines/counter-machine.js', import.meta.url) };
+  const options = { nodes: 1, stateMachine: new URL('../support/machines/counter-machine.ts', import.meta.url) };
   await startedFor(options);
   assert.equal([await startedFor(ONE_NODE), await startedFor(options)], [1, 1]);
 });

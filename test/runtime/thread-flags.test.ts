@@ -6,6 +6,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { builtFile } from '../../src/base/platform/built-files.ts';
 import { threadOptions } from '../../src/runtime/thread-flags.ts';
 import { withDataDir } from '../support/storage/data-dirs.ts';
 import { runProgram } from '../support/project/installed-package.ts';
@@ -51,8 +52,8 @@ test("the defaults that Node's test runner passes on are no debugger", () => {
   assert.equal(optionsFor(['--inspect-publish-uid=stderr,http', '--inspect-port=127.0.0.1:9229']), {});
 });
 
-const LIBRARY = new URL('../../library/index.js', import.meta.url).href;
-const MACHINE = `stateMachine: new URL('${new URL('../support/machines/counter-machine.js', import.meta.url).href}')`;
+const LIBRARY = builtFile('library/index.js').href;
+const MACHINE = `stateMachine: new URL('${new URL('../support/machines/counter-machine.ts', import.meta.url).href}')`;
 const PERMITTED = [PERMISSION, '--allow-worker', '--allow-fs-read=*', '--allow-fs-write=*'];
 
 const CASES: [name: string, runs: number, variables: string[], flags: string[], options?: string][] = [

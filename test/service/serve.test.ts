@@ -15,7 +15,7 @@ import { asOneTest } from '../support/fixtures.ts';
 const test = suite('serve()');
 const withEtcd = onEtcd(test, 'serve() on etcd');
 
-const stateMachine = new URL('../support/machines/bank-machine.js', import.meta.url);
+const stateMachine = new URL('../support/machines/bank-machine.ts', import.meta.url);
 const BANK = { nodes: 1, stateMachine };
 
 function deposit(url: string, headers: Record<string, string> = {}): Promise<Response> {

@@ -12,7 +12,7 @@ import { replayCommand } from '../../src/simulation/command/replay.ts';
 
 const test = suite('simulate command');
 
-const command = fileURLToPath(new URL('../../src/simulation/command/main.js', import.meta.url));
+const command = fileURLToPath(new URL('../../src/simulation/command/main.ts', import.meta.url));
 
 function run(...words: readonly string[]): { status: number | null; stdout: string; stderr: string } {
   return spawnSync(process.execPath, [command, ...words], { encoding: 'utf8' });

@@ -6,28 +6,29 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { assert } from '../../src/base/errors/assert.ts';
+import { countText, withDefectText } from '../support/defect-text.ts';
 import type { Found, search, Search } from './detectors/search.ts';
 import type { SeededDefect } from './seeded-defect.ts';
 
-const ENTRY = 'test/simulation/detectors/search.js';
-const IMPORT = /(?<=(?:from |import\(?\s*)')\.[^']+\.js/g;
-const compiled = fileURLToPath(new URL('../../', import.meta.url));
+const ENTRY = 'test/simulation/detectors/search.ts';
+const IMPORT = /(?<=(?:from |import\(?\s*)')\.[^']+\.ts/g;
+const IMPORT_OF_TYPES = /^(?:import|export) type [^;]*;/gm;
+const root = fileURLToPath(new URL('../../', import.meta.url));
 
-const read = (path: string): string => readFileSync(join(compiled, path), 'utf8');
+const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
 /** By path: the modules that import it. */
 const importers = new Map<string, string[]>([[ENTRY, []]]);
 for (const path of importers.keys()) {
-  for (const name of read(path).match(IMPORT) ?? []) {
+  for (const name of read(path).replace(IMPORT_OF_TYPES, '').match(IMPORT) ?? []) {
     const imported = join(dirname(path), name);
     importers.set(imported, [...(importers.get(imported) ?? []), path]);
   }
 }
 
-/** How often the defect's text occurs in the compiled file. It must be exactly once. */
+/** How often the defect's text occurs in its file. It must be exactly once. */
 export function occurrences({ file, text }: SeededDefect): number {
-  return read(`src/${file}.js`).split(text).length - 1;
+  return countText(read(`src/${file}.ts`), text);
 }
 
 /** Null if neither the recorded seed nor the first `maximumSeeds` find it. The copy exists only during the search. */
@@ -38,8 +39,9 @@ export async function searchDefect(
 ): Promise<Found | null> {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-defect-'));
   try {
-    copyInto(folder, `src/${defect.file}.js`);
-    plant(join(folder, 'src', `${defect.file}.js`), defect);
+    copyInto(folder, `src/${defect.file}.ts`);
+    const path = join(folder, 'src', `${defect.file}.ts`);
+    writeFileSync(path, withDefectText(readFileSync(path, 'utf8'), defect));
     const url = pathToFileURL(join(folder, ENTRY));
     const copy = (await import(url.href)) as { readonly search: typeof search };
     const { detector = 'simulation', nodes, durability } = defect;
@@ -51,22 +53,15 @@ export async function searchDefect(
 
 function copyInto(folder: string, defective: string): void {
   writeFileSync(join(folder, 'package.json'), '{"type":"module"}');
-  symlinkSync(join(compiled, '..', 'node_modules'), join(folder, 'node_modules'));
+  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
   const copied = new Set([defective]);
   for (const path of copied) for (const importer of importers.get(path) ?? []) copied.add(importer);
   for (const path of copied) {
     const redirect = (name: string): string => {
       const imported = join(dirname(path), name);
-      return copied.has(imported) ? name : pathToFileURL(join(compiled, imported)).href;
+      return copied.has(imported) ? name : pathToFileURL(join(root, imported)).href;
     };
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), read(path).replace(IMPORT, redirect));
   }
-}
-
-function plant(path: string, { text, replacement, name }: SeededDefect): void {
-  const sound = readFileSync(path, 'utf8');
-  const defective = sound.replace(text, () => replacement);
-  assert(defective !== sound, `the code no longer reads as the defect "${name}" expects`);
-  writeFileSync(path, defective);
 }

@@ -14,7 +14,7 @@ import { createMistaken, type Mistake } from '../support/machines/mistaken-machi
 const test = suite("mistakes in a user's state machine");
 
 const moduleWith = (mistake: Mistake): URL =>
-  new URL(`../support/machines/mistaken-machine.js?${mistake}`, import.meta.url);
+  new URL(`../support/machines/mistaken-machine.ts?${mistake}`, import.meta.url);
 const add = (value: number): Uint8Array => Uint8Array.of(value, 1);
 const NO_BYTES = new Uint8Array(0);
 /** No error may wait for this deadline. The runner would end the file first. */

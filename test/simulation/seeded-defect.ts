@@ -1,6 +1,6 @@
 /**
- * A known way to get a replicated log wrong, as one change of the compiled code: file, exact text, replacement. The
- * text has to occur exactly once in the file as `tsc` emits it, so that the defect stays true.
+ * A known way to get a replicated log wrong, as one change of the source: file, exact text, replacement. The
+ * text has to occur exactly once in the file, whatever its whitespace, so that the defect stays true.
  */
 import type { FileDurability } from '../../src/consensus/storage/storage.ts';
 
@@ -29,7 +29,7 @@ export interface SeededDefect {
   /** The row in the list of known bugs: see `seeded-rows.ts`. */
   readonly row: number;
   readonly name: string;
-  /** The path in `src`, without `.js`. */
+  /** The path in `src`, without `.ts`. */
   readonly file: string;
   readonly text: string;
   readonly replacement: string;

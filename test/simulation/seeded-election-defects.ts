@@ -1,4 +1,4 @@
-/** Known ways to get elections and terms wrong, each as a change of the compiled core; see `seeded-defect.ts`. */
+/** Known ways to get elections and terms wrong, each as a change of the core; see `seeded-defect.ts`. */
 import { answersBeforeSync } from '../support/runtime/turn-order-defect.ts';
 import type { SeededDefect } from './seeded-defect.ts';
 
@@ -95,9 +95,9 @@ export const ELECTION_DEFECTS: readonly SeededDefect[] = [
     row: 30,
     name: 'a pre-candidate of a low term is not told the higher one',
     file: 'consensus/raft/elections',
-    text: `export function receivePreVote(state, request) {
+    text: `export function receivePreVote(state: RaftState, request: VoteRequest): void {
 `,
-    replacement: `export function receivePreVote(state, request) {
+    replacement: `export function receivePreVote(state: RaftState, request: VoteRequest): void {
     if (request.term <= state.term)
         return;
 `,

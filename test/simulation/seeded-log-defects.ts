@@ -1,4 +1,4 @@
-/** Known ways to get the log, commit and snapshots wrong, each as a change of the compiled core. */
+/** Known ways to get the log, commit and snapshots wrong, each as a change of the core. */
 import type { SeededDefect } from './seeded-defect.ts';
 
 export const LOG_DEFECTS: readonly SeededDefect[] = [
@@ -64,9 +64,9 @@ export const LOG_DEFECTS: readonly SeededDefect[] = [
     row: 15,
     name: 'a leader goes back one entry at a time',
     file: 'consensus/raft/replication',
-    text: `function continueAfter(state, { hintIndex, hintTerm }) {
+    text: `function continueAfter(state: RaftState, { hintIndex, hintTerm }: AppendResponse): number {
 `,
-    replacement: `function continueAfter(state, { hintIndex, hintTerm, index }) {
+    replacement: `function continueAfter(state: RaftState, { hintIndex, hintTerm, index }: AppendResponse): number {
     if (index > 0)
         return index;
 `,

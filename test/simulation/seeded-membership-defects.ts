@@ -1,4 +1,4 @@
-/** Known ways to get membership, snapshots of it, and reads wrong, each as a change of the compiled core. */
+/** Known ways to get membership, snapshots of it, and reads wrong, each as a change of the core. */
 import type { SeededDefect } from './seeded-defect.ts';
 
 export const MEMBERSHIP_DEFECTS: readonly SeededDefect[] = [

@@ -19,7 +19,7 @@ export async function searchAll(
   const queue = SEEDED_DEFECTS.entries();
   const results: (Found | null)[] = [];
   const work = async (): Promise<void> => {
-    const worker = new Worker(new URL('./seeded-worker.js', import.meta.url));
+    const worker = new Worker(new URL('./seeded-worker.ts', import.meta.url));
     try {
       for (const [place, defect] of queue) {
         worker.postMessage([place, recorded[place]?.seeds]);

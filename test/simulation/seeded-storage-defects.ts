@@ -1,4 +1,4 @@
-/** Known ways to lose data that storage has promised to keep, each as a change of the compiled storage. */
+/** Known ways to lose data that storage has promised to keep, each as a change of the storage. */
 import type { SeededDefect } from './seeded-defect.ts';
 
 const file = {

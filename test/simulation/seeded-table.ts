@@ -23,9 +23,9 @@ export interface TableFigures {
 /** Slightly more than the longest name of a check. */
 const CHECK_WIDTH = 38;
 
-export const WRITE_COMMAND = 'npm run build && node dist/test/simulation/write-seeded-table.js';
+export const WRITE_COMMAND = 'node test/simulation/write-seeded-table.ts';
 
-const path = fileURLToPath(new URL('../../../test/simulation/seeded-defects.txt', import.meta.url));
+const path = fileURLToPath(new URL('seeded-defects.txt', import.meta.url));
 
 export function readTable(): string {
   return readFileSync(path, 'utf8');

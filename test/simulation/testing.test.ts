@@ -4,6 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import '../../src/base/platform/build-if-stale.ts';
 import type { StateMachine } from '../../src/consensus/state-machine/state-machine.ts';
 import { ClusterError } from '../../src/base/errors/errors.ts';
 import { simulate, type SimulateOptions } from '../../src/simulation/testing.ts';

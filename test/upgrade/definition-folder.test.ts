@@ -81,7 +81,7 @@ test('a folder in which 1.4.0 has marked a former state opens, and a restore ref
 test('a command that threw with the immer of 1.2.0 succeeds in a replay, which must be accepted', () =>
   withDataDir(async (dataDir) => {
     restoreFiles(readFixture('board-95c717c8') as KeptFile[], dataDir);
-    const stateMachine = new URL('../definitions/board-machine.js', import.meta.url);
+    const stateMachine = new URL('../definitions/board-machine.ts', import.meta.url);
     const options = { dataDir, stateMachine, proposalTimeoutMs: 60_000 };
     await rejects(startTestCluster(options), /"remove" at log index \d+ has another result/);
     await withCluster('board', { ...options, compareResults: false }, async (cluster) =>

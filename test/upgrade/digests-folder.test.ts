@@ -18,7 +18,7 @@ const { files, unixSeconds, batch } = readFixture('digests-3640935d') as Digests
 test('it opens with its state and its results', () =>
   withDataDir(async (dataDir) => {
     restoreFiles(files, dataDir);
-    const stateMachine = new URL('../support/machines/counter-machine.js', import.meta.url);
+    const stateMachine = new URL('../support/machines/counter-machine.ts', import.meta.url);
     await withCluster('digests', { dataDir, stateMachine, proposalTimeoutMs: 60_000 }, async (cluster) => {
       assert.is((await cluster.propose(Uint8Array.of(10), { requestId: 'in-log' })).result, 15);
       assert.is(await cluster.query(new Uint8Array()), 15);

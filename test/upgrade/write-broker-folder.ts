@@ -1,7 +1,7 @@
 /**
  * Writes the fixture of `broker-folder.test.ts` with the build of an earlier commit:
  *
- *     node dist/test/upgrade/write-broker-folder.js BUILT_CLONE FIXTURE_FILE
+ *     node test/upgrade/write-broker-folder.ts BUILT_CLONE FIXTURE_FILE
  */
 import fs from 'node:fs';
 import { resolve } from 'node:path';

@@ -1,7 +1,7 @@
 /**
  * Writes the fixture of `cleared-folder.test.ts` with the build of 64cab531:
  *
- *     node dist/test/upgrade/write-cleared-folder.js BUILT_CLONE FIXTURE_FILE
+ *     node test/upgrade/write-cleared-folder.ts BUILT_CLONE FIXTURE_FILE
  */
 import fs from 'node:fs';
 import { resolve } from 'node:path';

@@ -2,7 +2,7 @@
  * Writes the fixture of `conditions-folder.test.ts` with the first build that has rules 17, or that of
  * `moves-folder.test.ts` with the first that has rules 18:
  *
- *     node dist/test/upgrade/write-conditions-folder.js BUILT_CLONE FIXTURE_FILE [moves]
+ *     node test/upgrade/write-conditions-folder.ts BUILT_CLONE FIXTURE_FILE [moves]
  */
 import fs from 'node:fs';
 import { resolve } from 'node:path';

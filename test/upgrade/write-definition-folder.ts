@@ -1,7 +1,7 @@
 /**
  * Writes a fixture of `definition-folder.test.ts` with the build of a commit:
  *
- *     node dist/test/upgrade/write-definition-folder.js COMMIT [marked]
+ *     node test/upgrade/write-definition-folder.ts COMMIT [marked]
  *
  * With `marked`, wrong code replays the last entries and upgrades to version 3, for which 1.4.0 leaves a mark.
  */

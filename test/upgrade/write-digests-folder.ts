@@ -1,7 +1,7 @@
 /**
  * Writes the fixture of `digests-folder.test.ts`, with the first build whose envelopes have times:
  *
- *     node dist/test/upgrade/write-digests-folder.js FIXTURE_FILE
+ *     node test/upgrade/write-digests-folder.ts FIXTURE_FILE
  *
  * Its snapshot comes from a table of two results, since a full one would take megabytes.
  */
@@ -46,7 +46,7 @@ await withDataDir(async (dataDir) => {
       save: (disk, folder, header) => saveContent(disk, folder, header, state.capture().serialize()),
     },
   );
-  const stateMachine = new URL('../support/machines/counter-machine.js', import.meta.url);
+  const stateMachine = new URL('../support/machines/counter-machine.ts', import.meta.url);
   await withCluster('writing', { dataDir, stateMachine }, (cluster) =>
     cluster.propose(Uint8Array.of(10), { requestId: 'in-log' }),
   );

@@ -1,7 +1,7 @@
 /**
  * Makes the fixtures of a commit with the build of that commit, each of its files new:
  *
- *     node dist/test/upgrade/write-fixtures.js <its dist> <the commit> <endpoint of an etcd>
+ *     node test/upgrade/write-fixtures.ts <its dist> <the commit> <endpoint of an etcd>
  */
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';

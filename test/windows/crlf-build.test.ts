@@ -25,7 +25,7 @@ test('a clone with CRLF builds once, and passes its check', async (cwd) => {
   await runProgram(cwd, 'npm', ['ci', '--os=win32', '--cpu=x64', '--ignore-scripts', '--prefer-offline']);
   await succeeded(runInWine('cmd.exe', ['/c', 'npm', 'run', 'build'], { cwd, timeoutMs: 600_000 }));
   assert.match(readFileSync(join(cwd, 'dist/src/cli/main.js'), 'utf8'), /^#!\/usr\/bin\/env node\n/);
-  assert.is((await runNode(['src/build/build.js', '--tests'], { cwd })).stderr, '', 'nothing is built again');
+  assert.is((await runNode(['src/build/build.js'], { cwd })).stderr, '', 'nothing is built again');
   await succeeded(runInWine('cmd.exe', ['/c', 'npm', 'start', '--', '--check'], { cwd }));
 });
 

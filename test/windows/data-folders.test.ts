@@ -8,7 +8,7 @@ import { succeeded } from '../support/windows/commands.ts';
 import type { Scenario } from '../support/windows/storage-program.ts';
 import { runNode, toWindowsPath, windowsSuite } from '../support/windows/wine.ts';
 
-const PROGRAM = toWindowsPath(fileURLToPath(new URL('../support/windows/storage-program.js', import.meta.url)));
+const PROGRAM = toWindowsPath(fileURLToPath(new URL('../support/windows/storage-program.ts', import.meta.url)));
 const SCENARIOS: Readonly<Record<Scenario, string>> = {
   oddNames: 'topics with names that Windows reserves or confuses outlast a restart, in a folder with one owner',
   compaction: 'compaction replaces a segment that is open',

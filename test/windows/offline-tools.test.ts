@@ -32,7 +32,7 @@ test('a folder is filled, saved, restored, repaired and recovered', async (folde
 });
 
 test('the tests of the tools and of upgrades pass', async () => {
-  const words = ['dist/test/run.js', 'test/offline/', 'upgrade/old-logs', 'upgrade/broker-folder'];
+  const words = ['test/run.ts', 'test/offline/', 'upgrade/old-logs', 'upgrade/broker-folder'];
   // The further seeds would outlast the deadline of a program in Wine. The gate `marked` runs them on Linux.
   const env = { ...WITHOUT_KEEP_ALIVE, [IN_FULL]: 'false', CI: 'false' };
   // These tests take four minutes of CPU time in Wine, and share the cores with the gate's other files.

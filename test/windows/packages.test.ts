@@ -23,7 +23,7 @@ const { test } = windows;
 /** Writes the packages into `folder`, and resolves to their paths in the order of their file names. */
 async function pack(node: string, folder: string, names: string[], options = {}): Promise<string[]> {
   const out = join(folder, 'out & more');
-  const words = ['dist/src/build/package/main.js', '--out', toWindowsPath(out), ...names];
+  const words = ['src/build/package/main.ts', '--out', toWindowsPath(out), ...names];
   const { status, stderr } = await runInWine(node, words, { cwd: fileURLToPath(repositoryRoot), ...options });
   assert.is(status, 0, stderr);
   return readdirSync(out).map((name) => join(out, name));

@@ -5,6 +5,7 @@
 import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
+import { builtFile } from './built-files.ts';
 import { endDescendants, MARKS_VARIABLE, send } from './descendants.ts';
 import { onWindows } from './system.ts';
 import { endFamily, followFamily, founderOf, listProcesses, type Relative } from './windows-descendants.ts';
@@ -50,7 +51,7 @@ function guardGroup({ environment, hasOwnGroup }: GuardOptions): Guard {
     script,
     'guard',
     process.execPath,
-    ...inNode(ending, 'descendants.js'),
+    ...inNode(ending, 'descendants'),
     mark,
   ]);
   let target: number | null = null;
@@ -82,7 +83,7 @@ function guardFamily({ environment, sharesOutput }: GuardOptions): Guard {
     "for await (family of (await import('node:readline')).createInterface(process.stdin));",
     '(await import(process.argv[1])).endFamily(JSON.parse(family))',
   ].join('\n');
-  const guard = startProcess(process.execPath, inNode(ending, 'windows-descendants.js'));
+  const guard = startProcess(process.execPath, inNode(ending, 'windows-descendants'));
   const startedAt = Date.now();
   const over = new AbortController();
   let family: readonly Relative[] = [];
@@ -127,7 +128,7 @@ function guardFamily({ environment, sharesOutput }: GuardOptions): Guard {
 }
 
 function inNode(source: string, module: string): string[] {
-  return ['--input-type=module', '-e', source, new URL(module, import.meta.url).href];
+  return ['--input-type=module', '-e', source, builtFile(`library/${module}.cjs`).href];
 }
 
 function startProcess(program: string, words: readonly string[]): ChildProcess {

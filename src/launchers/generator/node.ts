@@ -42,10 +42,10 @@ const LIBRARY_OPTIONS: Readonly<Record<string, string>> = {
 
 export function nodeCalls(handles: readonly Handle[]): string {
   const head = `/** ${NOTICE} */
-import type { RequestFault } from '../../../index.js';
-import { checkArguments, fromLibrary } from './arguments.js';
-import { hideOwnFrames } from './caller-stack.js';
-import type { Client } from './client.js';`;
+import type { RequestFault } from '../../../index.ts';
+import { checkArguments, fromLibrary } from './arguments.ts';
+import { hideOwnFrames } from './caller-stack.ts';
+import type { Client } from './client.ts';`;
   const declarations = [
     ...listResults(handles).map((shape) => interfaceOf(shape, false)),
     ...listOptions(handles).map((shape) => interfaceOf(shape, true)),

@@ -20,8 +20,8 @@ def build_wheel(
             "or install a wheel for your platform, which carries its own Node."
         )
     folder = str(Path(wheel_directory).resolve())
-    _run(node, "src/build/prepare.js", "--always")
-    written = _run(node, "dist/src/build/package/main.js", "--out", folder, "wheel")
+    _run(node, "src/build/run.js", "src/build/prepare.ts", "--always")
+    written = _run(node, "src/build/package/main.ts", "--out", folder, "wheel")
     return Path(written.strip()).name
 
 

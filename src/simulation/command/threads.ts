@@ -87,7 +87,7 @@ class Swarm {
 }
 
 class Thread {
-  readonly #worker = new Worker(new URL('./worker.js', import.meta.url), { resourceLimits: YOUNG_GENERATION });
+  readonly #worker = new Worker(new URL('./worker.ts', import.meta.url), { resourceLimits: YOUNG_GENERATION });
   /** The callers waiting for a result, in the order of their requests. */
   readonly #waiting: {
     readonly resolve: (result: SimulationResult) => void;

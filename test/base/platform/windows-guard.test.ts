@@ -9,6 +9,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import '../../../src/base/platform/build-if-stale.ts';
 import { eventually } from '../../support/deadline.ts';
 import { isRunning } from '../../support/runtime/processes.ts';
 import { withDataDir } from '../../support/storage/data-dirs.ts';
@@ -19,7 +20,7 @@ const test = suite('the guard on Windows');
 const OWNER = `
   import { spawn } from 'node:child_process';
   Object.defineProperty(process, 'platform', { value: 'win32' });
-  const { startGuard } = await import('${new URL('../../../src/base/platform/command-guard.js', import.meta.url).href}');
+  const { startGuard } = await import('${new URL('../../../src/base/platform/command-guard.ts', import.meta.url).href}');
   const guard = startGuard({ environment: process.env, hasOwnGroup: true, sharesOutput: true });
   const stdio = ['ignore', 'inherit', 'ignore'];
   guard.watch(spawn('sh', ['-c', 'sleep 300 & echo $$ $!; wait'], { ...guard.spawnOptions, stdio }));

@@ -76,7 +76,7 @@ test('disposal ends the processes and removes the folder', async () => {
 
 /** A process that starts one server, prints where it is, and then runs `then`. */
 function script(then: string): string {
-  const module = new URL('../../../bench/peers/server-processes.js', import.meta.url).href;
+  const module = new URL('../../../bench/peers/server-processes.ts', import.meta.url).href;
   return `
     import { ServerProcesses } from ${JSON.stringify(module)};
     const processes = new ServerProcesses('peer');

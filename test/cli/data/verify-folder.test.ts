@@ -111,7 +111,7 @@ test('it accepts the folders that releases wrote', async () => {
 });
 
 async function killAfter(program: string, words: string[], writes: number): Promise<void> {
-  const file = fileURLToPath(new URL(`../../support/storage/${program}-process.js`, import.meta.url));
+  const file = fileURLToPath(new URL(`../../support/storage/${program}-process.ts`, import.meta.url));
   const child = spawn(process.execPath, [file, ...words], { stdio: ['ignore', 'pipe', 'inherit'], timeout: 120_000 });
   let count = 0;
   createInterface(child.stdout).on('line', () => {

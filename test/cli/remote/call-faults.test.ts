@@ -14,7 +14,7 @@ import { ask, withService } from '../../support/service/service.ts';
 
 const test = suite('chaos and disturb-calls');
 
-const stateMachine = new URL('../../support/machines/bank-machine.js', import.meta.url);
+const stateMachine = new URL('../../support/machines/bank-machine.ts', import.meta.url);
 const BANK = { nodes: 3, electionTimeoutMs: 100, proposalTimeoutMs: 60_000, stateMachine };
 const faultsAt = async (url: string) => (await ask({ url }, 'GET /v1/faults')).text;
 const optionsIn = (cluster: Cluster) => cluster.callDisturbances().map(({ fault }) => fault);

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { builtFile } from '../../../src/base/platform/built-files.ts';
 import { packageVersion } from '../../../src/base/versions/package-version.ts';
 import { cannedAnswers, HEALTHY } from '../../support/cli/canned-cluster.ts';
 import { runCommand, startCommand } from '../../support/cli/command.ts';
@@ -221,7 +222,7 @@ test('a reader that closes the pipe causes no error, and any other failed write 
 
 /** Both outputs of `conclave` with arguments that a shell parses. */
 async function inShell(words: string, environment: Readonly<Record<string, string>>): Promise<string> {
-  const main = fileURLToPath(new URL('../../../src/cli/main.js', import.meta.url));
+  const main = fileURLToPath(builtFile('src/cli/main.js'));
   const shell = spawn('/bin/sh', ['-c', `exec 2>&1; '${process.execPath}' '${main}' ${words}`], {
     env: { ...process.env, ...environment },
     stdio: ['ignore', 'pipe', 'inherit'],

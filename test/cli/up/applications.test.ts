@@ -15,7 +15,7 @@ import { v1 } from '../../support/machines/till.ts';
 
 const test = suite('up for applications');
 const withEtcd = onEtcd(test, 'the calls of an outdated replica', { size: 1 });
-const bank = fileURLToPath(new URL('../../support/machines/bank-machine.js', import.meta.url));
+const bank = fileURLToPath(new URL('../../support/machines/bank-machine.ts', import.meta.url));
 
 test('the variables give an application its token and its host names', () =>
   withUp(
@@ -71,7 +71,7 @@ test('loopback names need no token', () => {
 
 withEtcd('a retry at a replica that an upgrade has ended gets 503', async ({ endpoints }) => {
   const connect = (version: string): ReturnType<typeof connectStateMachine> => {
-    const stateMachine = new URL(`../../support/machines/versioned-till-machine.js?${version}`, import.meta.url);
+    const stateMachine = new URL(`../../support/machines/versioned-till-machine.ts?${version}`, import.meta.url);
     return connectStateMachine({ engine: 'etcd', endpoints, prefix: '/till', stateMachine, proposalTimeoutMs: 60_000 });
   };
   const older = await connect('v1');

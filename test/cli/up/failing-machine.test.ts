@@ -17,7 +17,7 @@ import { ask, codeIn } from '../../support/service/service.ts';
 
 const test = suite('a state machine that fails');
 const withEtcd = onEtcd(test, 'a failing state machine on etcd', { size: 1 });
-const stateMachine = new URL('../../support/machines/failing-machine.js', import.meta.url);
+const stateMachine = new URL('../../support/machines/failing-machine.ts', import.meta.url);
 const MACHINE = ['--state-machine', fileURLToPath(stateMachine)];
 const options = { nodes: 3, stateMachine, proposalTimeoutMs: 60_000 };
 const headers = { 'Conclave-Timeout-Ms': 25_000 };

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { builtFile } from '../../../src/base/platform/built-files.ts';
 import { watchReadiness } from '../../../src/cli/up/stay-up.ts';
 import { UnreadyTime } from '../../../src/cli/up/unready-time.ts';
 import { check } from '../../../src/cluster/status.ts';
@@ -59,7 +60,7 @@ for (const [engine, statusIn] of Object.entries(ENGINES)) {
 
 /** Version 2 blocks in this run of its `migrate`, and says so through a channel that is named after the folder. */
 function writeVersions(folder: string, blockedRun: number): [URL, URL] {
-  const library = new URL('../../../library/state-machine.js', import.meta.url).href;
+  const library = builtFile('library/state-machine.js').href;
   const first = `import { defineStateMachine } from '${library}';
     export const common = { name: 'slow', state: () => ({ count: 0 }), commands: { add: (state) => ++state.count } };
     export default defineStateMachine(common);`;

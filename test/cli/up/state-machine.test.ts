@@ -42,14 +42,14 @@ function write(name: string, source: string): string {
 const till = (version: string): string =>
   write(
     `${version}.mjs`,
-    `export { ${version} as default } from '${new URL('../../support/machines/till.js', import.meta.url).href}';`,
+    `export { ${version} as default } from '${new URL('../../support/machines/till.ts', import.meta.url).href}';`,
   );
 
 /** `spin`: the body of that command. */
 const gauge = (name: string, spin = ''): string =>
   write(
     `${name}.mjs`,
-    `import { defineStateMachine } from '${new URL('../../../src/definitions/state-machine.js', import.meta.url).href}';
+    `import { defineStateMachine } from '${new URL('../../../src/definitions/state-machine.ts', import.meta.url).href}';
     export default defineStateMachine({
       name: 'gauge',
       state: () => ({ level: 0n }),
@@ -61,7 +61,7 @@ const gauge = (name: string, spin = ''): string =>
 test('a detached definition in TypeScript may log, and down leaves its snapshot', async () => {
   const module = write(
     'notes.mts',
-    `import { defineStateMachine } from '${fileURLToPath(new URL('../../../src/definitions/state-machine.js', import.meta.url))}';
+    `import { defineStateMachine } from '${fileURLToPath(new URL('../../../src/definitions/state-machine.ts', import.meta.url))}';
     console.log('loaded');
     process.send?.('ready');
     export default defineStateMachine({
@@ -158,7 +158,7 @@ test('a syntax error has its line', async () => {
 });
 
 test("the guide's Python client loses and repeats no write while the leader and then the process are killed", async () => {
-  const bank = fileURLToPath(new URL('../../support/machines/bank-machine.js', import.meta.url));
+  const bank = fileURLToPath(new URL('../../support/machines/bank-machine.ts', import.meta.url));
   const flags = ['--state-machine', bank, '--data', join(folder, 'bank')];
   let cluster = await up(...flags);
   const { url } = cluster;
@@ -187,7 +187,7 @@ test("the guide's Python client loses and repeats no write while the leader and 
 });
 
 test('a state machine with bytes runs without calls', async () => {
-  const counter = fileURLToPath(new URL('../../support/machines/counter-machine.js', import.meta.url));
+  const counter = fileURLToPath(new URL('../../support/machines/counter-machine.ts', import.meta.url));
   const { url, child, ended } = await up('--nodes=1', '--state-machine', counter);
   try {
     assert.match((await conclave('actors', '--url', url)).stdout, /^store +1 +running +[\d.]+% +[\d.]+ MiB$/m);
@@ -199,7 +199,7 @@ test('a state machine with bytes runs without calls', async () => {
 });
 
 withEtcd('--max-pending-calls reaches both engines, and the warning of an overload names it', async ({ endpoints }) => {
-  const module = fileURLToPath(new URL('../../support/machines/slow-machine.js', import.meta.url));
+  const module = fileURLToPath(new URL('../../support/machines/slow-machine.ts', import.meta.url));
   const file = join(folder, 'blocked');
   for (const engine of [['--nodes=1'], ['--engine=etcd', '--endpoints', endpoints.join(), '--prefix=/limited']]) {
     const service = await up(...engine, '--state-machine', module, '--max-pending-calls=2');
@@ -222,7 +222,7 @@ withEtcd('--max-pending-calls reaches both engines, and the warning of an overlo
 withEtcd('upgrade --url says that it changes only the format, and so does its dry run', async (etcd) => {
   const { endpoint } = await etcd.leader();
   for (const { key, value } of storedKeys) await putInEtcd(endpoint, `/format/${key}`, value);
-  const module = fileURLToPath(new URL('../../support/machines/bank-machine.js', import.meta.url));
+  const module = fileURLToPath(new URL('../../support/machines/bank-machine.ts', import.meta.url));
   const service = await up('--engine=etcd', '--endpoints', endpoint, '--prefix=/format', '--state-machine', module);
   const upgrade = async (...flags: string[]) => (await inProcess('upgrade', '--url', service.url, ...flags)).stdout;
   try {
@@ -236,7 +236,7 @@ withEtcd('upgrade --url says that it changes only the format, and so does its dr
 });
 
 withEtcd('on etcd, up waits for a backlog of commands that takes over ten seconds', async ({ endpoints }) => {
-  const stateMachine = new URL('../../support/machines/slow-machine.js', import.meta.url);
+  const stateMachine = new URL('../../support/machines/slow-machine.ts', import.meta.url);
   const options = { engine: 'etcd', endpoints, prefix: '/backlog', proposalTimeoutMs: 60_000 } as const;
   await using writer = await connectStateMachine({ ...options, stateMachine });
   await writer.client(slow).work(0);
@@ -357,7 +357,7 @@ withEtcd(
     await using older = await connectStateMachine({ ...options, stateMachine: moduleOf('v1') });
     const module = write(
       'random.mjs',
-      `import { defineStateMachine } from '${new URL('../../../src/definitions/state-machine.js', import.meta.url).href}';
+      `import { defineStateMachine } from '${new URL('../../../src/definitions/state-machine.ts', import.meta.url).href}';
     import { v2 } from '${moduleOf('v2').href}';
     export default defineStateMachine({
       ...v2,

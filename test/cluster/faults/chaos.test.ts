@@ -118,7 +118,7 @@ test('a call is slow after five seconds, and stop() waits for it and for the lat
 test('the timeoutMs of stop() covers a slow restart, also beyond the default time of a restart', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-chaos-'));
   const gate = join(folder, 'gate');
-  const stateMachine = new URL('../../support/machines/late-machine.js', import.meta.url);
+  const stateMachine = new URL('../../support/machines/late-machine.ts', import.meta.url);
   stateMachine.searchParams.set('gate', gate);
   await withCluster('slow restart', { ...QUICK, stateMachine, reuseThreads: false }, async (cluster) => {
     writeFileSync(gate, '');

@@ -11,7 +11,7 @@ import bank from '../../support/machines/bank-machine.ts';
 const test = suite('disturbed calls');
 
 const STORE = { nodes: 1, proposalTimeoutMs: 60_000 };
-const BANK = { ...STORE, stateMachine: new URL('../../support/machines/bank-machine.js', import.meta.url) };
+const BANK = { ...STORE, stateMachine: new URL('../../support/machines/bank-machine.ts', import.meta.url) };
 const brokerOf = (id: number) => ({ id, addr: `broker-${id}:9092` });
 
 function errorOf(call: Promise<unknown>): Promise<ClusterError> {

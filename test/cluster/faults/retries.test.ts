@@ -14,7 +14,7 @@ import bank from '../../support/machines/bank-machine.ts';
 const test = suite('retries');
 
 const STORE = { nodes: 1, proposalTimeoutMs: 60_000 };
-const BANK = { ...STORE, stateMachine: new URL('../../support/machines/bank-machine.js', import.meta.url) };
+const BANK = { ...STORE, stateMachine: new URL('../../support/machines/bank-machine.ts', import.meta.url) };
 const TOPIC = { partitions: 1, replicationFactor: 1 };
 const deposit = (cluster: Cluster, options = {}) =>
   cluster.client(bank, { requestId: 'a', ...options }).deposit('a', 5);

@@ -13,7 +13,7 @@ import bank from '../../support/machines/bank-machine.ts';
 const test = suite('slow and late calls');
 
 const STORE = { nodes: 1, proposalTimeoutMs: 60_000, electionTimeoutMs: 60_000 };
-const BANK = { ...STORE, stateMachine: new URL('../../support/machines/bank-machine.js', import.meta.url) };
+const BANK = { ...STORE, stateMachine: new URL('../../support/machines/bank-machine.ts', import.meta.url) };
 const HOUR_MS = 3_600_000;
 const brokerOf = (id: number) => ({ id, addr: `broker-${id}:9092` });
 const errorOf = (call: Promise<unknown>): Promise<ClusterError> =>

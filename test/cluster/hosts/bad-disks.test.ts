@@ -16,7 +16,7 @@ import { warningsOf } from '../../support/warnings.ts';
 
 const test = suite('bad disks');
 const OPTIONS = { reuseThreads: false, proposalTimeoutMs: 60_000, electionTimeoutMs: 1_000 };
-const stateMachine = new URL('../../support/machines/failing-machine.js', import.meta.url);
+const stateMachine = new URL('../../support/machines/failing-machine.ts', import.meta.url);
 const listedNodes = (dataDir: string): unknown =>
   (JSON.parse(fs.readFileSync(join(dataDir, 'cluster.json'), 'utf8')) as { nodes: unknown }).nodes;
 

@@ -12,7 +12,7 @@ import { nodeFolders, openFilesIn, withDataDir } from '../../support/storage/dat
 import { eventually } from '../../support/deadline.ts';
 import { isInFull } from '../../support/in-full.ts';
 
-const counter = new URL('../../support/machines/counter-machine.js', import.meta.url);
+const counter = new URL('../../support/machines/counter-machine.ts', import.meta.url);
 const nameless = new URL('data:text/javascript,export default () => ({})');
 
 const test = suite('data folder of a cluster');

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { builtFile } from '../../../src/base/platform/built-files.ts';
 import { runProgram } from '../../support/project/installed-package.ts';
 
 const test = suite('failed starts');
@@ -77,7 +78,7 @@ const cases: readonly (readonly [string, string, string, RegExp])[] = [
 ];
 
 const PRELOADING = ['CONCLAVE_THREAD_PRELOADS=on', process.execPath, '--require'];
-const entry = new URL('../../../src/index.js', import.meta.url).href;
+const entry = new URL('../../../src/index.ts', import.meta.url).href;
 for (const [name, hook, call, expected] of cases) {
   test(name, async () => {
     const hookFile = join(folder, 'hook.cjs');
@@ -96,7 +97,7 @@ for (const [name, hook, call, expected] of cases) {
 test('the command shows the reason', async () => {
   const hook = join(folder, 'hook.cjs');
   writeFileSync(hook, inThreads("throw new Error('no threads here')"));
-  const command = new URL('../../../src/cli/main.js', import.meta.url).pathname;
+  const command = builtFile('src/cli/main.js').pathname;
   const up = runProgram(folder, 'env', [...PRELOADING, hook, command, 'up', '--check']);
   const message = await up.then(() => 'it is up', String);
   assert.match(message, /no threads here/);

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 
-const index = new URL('../../../src/index.js', import.meta.url).href;
+const index = new URL('../../../src/index.ts', import.meta.url).href;
 /** Runs the file as `node --test` does. */
 const program = `
   import { test } from 'node:test';

@@ -9,7 +9,7 @@ import * as assert from 'uvu/assert';
 import { withDeadline } from '../../support/deadline.ts';
 import { withDataDir } from '../../support/storage/data-dirs.ts';
 
-const program = fileURLToPath(new URL('../../support/storage/writing-process.js', import.meta.url));
+const program = fileURLToPath(new URL('../../support/storage/writing-process.ts', import.meta.url));
 
 interface Instance {
   readonly found: readonly string[];

@@ -9,7 +9,7 @@ import { leaderAndFollowers, registerBrokers, withCluster } from '../../support/
 import { eventually } from '../../support/deadline.ts';
 
 const test = suite('health');
-const counterMachine = new URL('../../support/machines/counter-machine.js', import.meta.url);
+const counterMachine = new URL('../../support/machines/counter-machine.ts', import.meta.url);
 
 const reasonsOf = ({ reasons }: ClusterStatus): [string, number, string[]][] =>
   reasons.map(({ reason, count, names }) => [reason, count, names]);

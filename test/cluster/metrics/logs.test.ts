@@ -59,7 +59,7 @@ test('operations have no line at info', () => {
 
 test('a crash is an error, with its reason', () => {
   const { logger, lines } = collect('error');
-  const stateMachine = new URL('../../support/machines/counter-machine.js', import.meta.url);
+  const stateMachine = new URL('../../support/machines/counter-machine.ts', import.meta.url);
   return withCluster('crash', { logger, nodes: 1, stateMachine }, async (cluster) => {
     await cluster.propose(new Uint8Array([255])).catch(() => undefined);
     await eventually(() => lines.length > 0, 'the line of the crash');

@@ -26,7 +26,7 @@ interface Runners {
   readonly vitest: typeof vitest;
 }
 
-declare module '../../../src/launchers/node/vitest.js' {
+declare module '../../../src/launchers/node/vitest.ts' {
   interface MachineTestCluster {
     readonly addedByUser?: number;
   }

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { builtFile } from '../../../src/base/platform/built-files.ts';
 import { startCluster, type Cluster, type ClusterOptions } from '../../../src/index.ts';
 import { withCluster } from '../../support/clusters.ts';
 import { withDataDir } from '../../support/storage/data-dirs.ts';
@@ -18,7 +19,7 @@ import { warningsOf } from '../../support/warnings.ts';
 
 const test = suite('debugging a state machine');
 const ENTRY = Uint8Array.of(1);
-const urlOf = (entry: string) => new URL(`../../../library/${entry}.js`, import.meta.url).href;
+const urlOf = (entry: string) => builtFile(`library/${entry}.js`).href;
 
 /** `methods` is line 3 of the module. */
 function withModule(methods: string, body: (stateMachine: URL) => Promise<unknown>, footer = '') {

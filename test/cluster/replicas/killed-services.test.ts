@@ -20,7 +20,7 @@ import type { ServicePlan } from './killed-service.ts';
 const test = suite('killed services');
 const withEtcd = onEtcd(test, 'killed services', { size: 1 });
 const KILLS = Number(process.env['CONCLAVE_TEST_KILLS'] ?? (isInFull ? 40 : 5));
-const SERVICE = fileURLToPath(new URL('./killed-service.js', import.meta.url));
+const SERVICE = fileURLToPath(new URL('./killed-service.ts', import.meta.url));
 
 /** Resolves with the count that the next start must have at least. */
 async function runUntilKilled(plan: ServicePlan, leastCount: number, commands: number): Promise<number> {

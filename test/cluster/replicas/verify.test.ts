@@ -102,7 +102,7 @@ test('it names the nodes that it cannot compare', () =>
 
 test('a blocked node does not block it', () =>
   withDataDir((folder) => {
-    const stateMachine = new URL('../../support/machines/till-machine.js', import.meta.url);
+    const stateMachine = new URL('../../support/machines/till-machine.ts', import.meta.url);
     return withCluster('blocked', { stateMachine, nodes: 1, proposalTimeoutMs: 200 }, async (cluster) => {
       const marker = join(folder, 'hangs');
       cluster
@@ -131,7 +131,7 @@ test('the metadata is compared, also on a node that has restored a snapshot', ()
 test('a state machine with bytes is not comparable', () =>
   withCluster(
     'bytes',
-    { nodes: 1, stateMachine: new URL('../../support/machines/counter-machine.js', import.meta.url) },
+    { nodes: 1, stateMachine: new URL('../../support/machines/counter-machine.ts', import.meta.url) },
     async (cluster) => {
       const skipped = [{ node: 1, reason: 'notComparable' }];
       assert.equal(await cluster.verify(), { equal: null, index: 0, compared: [], skipped, difference: null });

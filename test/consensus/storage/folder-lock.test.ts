@@ -26,7 +26,7 @@ interface Ended {
  */
 function lockElsewhere(folder: string): { said: Promise<string>; end(): Promise<Ended> } {
   const script = `
-    import { lockFolder } from ${JSON.stringify(new URL('../../../src/consensus/storage/folder-lock.js', import.meta.url).href)};
+    import { lockFolder } from ${JSON.stringify(new URL('../../../src/consensus/storage/folder-lock.ts', import.meta.url).href)};
     try {
       await lockFolder(${JSON.stringify(folder)});
       process.stdout.write('locked');

@@ -5,11 +5,12 @@
 import { createHash } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
+import '../../../src/base/platform/build-if-stale.ts';
 import { download } from '../../support/project/downloads.ts';
 import { runProgram } from '../../support/project/installed-package.ts';
 import type { TableReport } from './run-table.ts';
 
-const RUNNER = fileURLToPath(new URL('run-table.js', import.meta.url));
+const RUNNER = fileURLToPath(new URL('run-table.ts', import.meta.url));
 const TIMEOUT_MS = 600_000;
 /** The larger size is above every threshold of the drafts. */
 const FULL_SIZES = '10,5000';

@@ -12,7 +12,7 @@ import bank from '../../support/machines/bank-machine.ts';
 
 const test = suite('drillCalls()');
 
-const stateMachine = new URL('../../support/machines/bank-machine.js', import.meta.url);
+const stateMachine = new URL('../../support/machines/bank-machine.ts', import.meta.url);
 const brokerOf = (id: number) => ({ id, addr: `broker-${id}:9092` });
 
 /** Its timeout shortens the slow calls. */
@@ -119,7 +119,7 @@ test('after a run, its signal is aborted, and its calls and watches never settle
 });
 
 test('an uncaught error fails its run, and does not reach the test runner', async () => {
-  const { exitCode, stdout } = await startProgram(fileURLToPath(new URL('in-node-test.js', import.meta.url)), []).ended;
+  const { exitCode, stdout } = await startProgram(fileURLToPath(new URL('in-node-test.ts', import.meta.url)), []).ended;
   assert.is(exitCode, 1);
   assert.match(stdout, /disturbCalls\({ calls: \['listTopics'\].*\s+An error was not caught: /);
   assert.not.match(stdout, 'unhandledRejection');

@@ -1,4 +1,4 @@
-/** `node dist/test/drill/generated/main.js faults|programs|mistakes SEED [RUNS] [AT_ONCE]` judges generated runs. */
+/** `node test/drill/generated/main.ts faults|programs|mistakes SEED [RUNS] [AT_ONCE]` judges generated runs. */
 import { checkCommands, checkFaults, checkMistakes, summaryOf, textOf } from './oracle.ts';
 
 const [kind = '', ...numbers] = process.argv.slice(2);

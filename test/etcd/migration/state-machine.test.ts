@@ -22,7 +22,7 @@ import { warningsOf } from '../../support/warnings.ts';
 
 const test = suite("moving a user's data");
 const onCluster = onEtcd(test, "moving a user's data");
-const stateMachine = new URL('../../support/machines/jobs-machine.js', import.meta.url);
+const stateMachine = new URL('../../support/machines/jobs-machine.ts', import.meta.url);
 const withModule = ['--state-machine', fileURLToPath(stateMachine)];
 
 onCluster('state, request ids and indexes arrive in etcd, and come back', (etcd) =>

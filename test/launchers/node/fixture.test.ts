@@ -66,7 +66,7 @@ test('with --each-test each test is struck and named, and a replay strikes the s
 
 if (isInFull)
   test('a drill says that a test has started a cluster of its own', async () => {
-    const script = `const { startCluster } = await import('${new URL('dist/src/index.js', repositoryRoot).href}');
+    const script = `const { startCluster } = await import('${new URL('src/index.ts', repositoryRoot).href}');
     await (await startCluster({ nodes: 1 })).stop();`;
     const { exitCode, stderr } = await runCommand([
       'drill',

@@ -13,7 +13,7 @@ import bank from '../../support/machines/bank-machine.ts';
 
 const test = suite('what belongs to one test');
 
-const BANK = { nodes: 1, stateMachine: new URL('../../support/machines/bank-machine.js', import.meta.url) };
+const BANK = { nodes: 1, stateMachine: new URL('../../support/machines/bank-machine.ts', import.meta.url) };
 
 async function withBank(use: (fixture: StoreFixture) => Promise<void>, options = {}): Promise<void> {
   const fixture = new Fixture<StartingMachineCluster>({ ...BANK, ...options }, () => undefined);

@@ -11,7 +11,7 @@ import * as assert from 'uvu/assert';
 import { findBaseSetting } from '../../../src/kafka/broker/settings/catalog.ts';
 import { KafkaContainer, StartedKafkaContainer } from '../../../src/launchers/node/testcontainers.ts';
 import { installWithNpm, installWithPip } from '../../support/project/downloads.ts';
-import { packed, runProgram } from '../../support/project/installed-package.ts';
+import { buildTypes, packed, runProgram } from '../../support/project/installed-package.ts';
 import { findJars, type Artifact } from '../../support/kafka/kafka-jars.ts';
 import { inRepository } from '../programs.ts';
 
@@ -133,11 +133,12 @@ for (const version of ['4.8.0', '4.15.0'])
 
 async function checkNode(kafkaVersion: string, coreVersion: string): Promise<void> {
   const installed = await installWithNpm(`@testcontainers/kafka@${kafkaVersion}`, `testcontainers@${coreVersion}`);
+  await buildTypes();
   const file = join(folder, 'types.mts');
   const from = (path: string): string => JSON.stringify(join(installed, 'node_modules', path, 'build/index.js'));
   const source = `import { KafkaContainer, StartedKafkaContainer } from ${from('@testcontainers/kafka')};
     import type { StartedTestContainer } from ${from('testcontainers')};
-    import * as ours from ${JSON.stringify(inRepository('dist/src/launchers/node/testcontainers.js'))};
+    import * as ours from ${JSON.stringify(inRepository('dist/types/src/launchers/node/testcontainers.js'))};
     export declare const before: KafkaContainer, after: StartedKafkaContainer;
     export const started: StartedTestContainer = await new ours.KafkaContainer().withReuse().withKraft().start();`;
   writeFileSync(file, source);

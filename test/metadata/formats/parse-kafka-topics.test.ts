@@ -308,7 +308,7 @@ test('an unquoted number with an exponent is an integer, except in a name', () =
 });
 
 test('deep nesting takes little memory, also with the larger stack of a thread', async () => {
-  const parser = new URL('../../../src/metadata/formats/parse-kafka-topics.js', import.meta.url);
+  const parser = new URL('../../../src/metadata/formats/parse-kafka-topics.ts', import.meta.url);
   const program = `import('${parser.href}').then(({ parseKafkaTopics }) => parseKafkaTopics('? '.repeat(2_000)));`;
   const thread = new Worker(program, { eval: true, resourceLimits: { maxOldGenerationSizeMb: 32, stackSizeMb: 8 } });
   assert.match(String(await once(thread, 'error')), 'Unknown file format');

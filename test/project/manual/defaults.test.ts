@@ -76,7 +76,7 @@ for (const command of ['run', 'drill']) {
   test(command, async () => {
     const folder = mkdtempSync(join(tmpdir(), 'conclave-defaults-'));
     try {
-      const program = fileURLToPath(new URL('../../support/cli/cluster-size-program.js', import.meta.url));
+      const program = fileURLToPath(new URL('../../support/cli/cluster-size-program.ts', import.meta.url));
       const file = join(folder, 'size.json');
       const words = [command, '--', process.execPath, program, file];
       await runCommand(words);

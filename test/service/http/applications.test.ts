@@ -23,7 +23,7 @@ let cluster: Cluster;
 let machine: ServedMachine;
 
 test.before(async () => {
-  const stateMachine = new URL('../../support/machines/bank-machine.js', import.meta.url);
+  const stateMachine = new URL('../../support/machines/bank-machine.ts', import.meta.url);
   cluster = await startTestCluster({ nodes: 1, stateMachine, proposalTimeoutMs: 60_000 });
   machine = { name: 'bank', definition: bank, runner: cluster };
 });

@@ -6,7 +6,7 @@ import jobs from '../../support/machines/jobs-machine.ts';
 import { ask, withService } from '../../support/service/service.ts';
 
 const test = suite('the budget for bodies');
-const stateMachine = new URL('../../support/machines/jobs-machine.js', import.meta.url);
+const stateMachine = new URL('../../support/machines/jobs-machine.ts', import.meta.url);
 
 test('large bodies beyond the budget get 429, small ones pass, and the budget is given back', () =>
   withCluster('budget', { nodes: 1, stateMachine, proposalTimeoutMs: 60_000 }, (cluster) =>

@@ -11,7 +11,7 @@ import mail from '../../support/machines/mail-machine.ts';
 import { ask, withService, type Asked } from '../../support/service/service.ts';
 
 const test = suite('service: safe defaults');
-const stateMachine = new URL('../../support/machines/mail-machine.js', import.meta.url);
+const stateMachine = new URL('../../support/machines/mail-machine.ts', import.meta.url);
 const as = (token: string, ...args: unknown[]): Asked => ({
   headers: { Authorization: `Bearer ${token}`, 'Conclave-Timeout-Ms': 5_000 },
   body: { args },
@@ -98,7 +98,7 @@ test('a change refuses a precondition, and Idempotency-Key if its repeat would t
   }));
 
 test('the call token sees no values of a failed assertion, and no path of a system error', () =>
-  withCluster('leaky', { nodes: 1, stateMachine: new URL('leaky-machine.js', stateMachine) }, (runner) =>
+  withCluster('leaky', { nodes: 1, stateMachine: new URL('leaky-machine.ts', stateMachine) }, (runner) =>
     withService({ name: 'leaky', definition: leaky, runner }, { token: 'all', callToken: 'calls' }, async (service) => {
       for (const [name, shown] of [
         ['compare', 'An assertion'],

@@ -21,7 +21,7 @@ import { repositoryRoot } from '../../support/project/repository.ts';
 import { ask, codeIn, withService, type Answer, type Asked } from '../../support/service/service.ts';
 
 const test = suite('queries that wait');
-const stateMachine = new URL('../../support/machines/jobs-machine.js', import.meta.url);
+const stateMachine = new URL('../../support/machines/jobs-machine.ts', import.meta.url);
 
 interface Bench {
   readonly cluster: Cluster;
@@ -191,7 +191,7 @@ withJobs(
 );
 
 test("the guide's Python worker prints each balance once, also across a restart of the service", () =>
-  withCluster('worker', { nodes: 1, stateMachine: new URL('bank-machine.js', stateMachine) }, async (cluster) => {
+  withCluster('worker', { nodes: 1, stateMachine: new URL('bank-machine.ts', stateMachine) }, async (cluster) => {
     const served = { name: bank.name, definition: bank, runner: cluster };
     const script = fileURLToPath(new URL('test/recipes/manual/balances.py', repositoryRoot));
     await cluster.client(bank).deposit('ann', 5);

@@ -18,7 +18,7 @@ let machine: ServedMachine;
 let service: Service;
 
 test.before(async () => {
-  const stateMachine = new URL('../../support/machines/bank-machine.js', import.meta.url);
+  const stateMachine = new URL('../../support/machines/bank-machine.ts', import.meta.url);
   cluster = await startTestCluster({ nodes: 3, stateMachine, proposalTimeoutMs: 60_000 });
   machine = { name: 'bank', definition: bank, runner: cluster };
   service = await startService(servableOf(machine), {

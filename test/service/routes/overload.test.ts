@@ -29,7 +29,7 @@ type Runner = ServedMachine['runner'];
 
 const test = suite('an overloaded definition');
 const withEtcd = onEtcd(test, 'an overloaded definition on etcd', { size: 1 });
-const stateMachine = new URL('../../support/machines/slow-machine.js', import.meta.url);
+const stateMachine = new URL('../../support/machines/slow-machine.ts', import.meta.url);
 const folder = mkdtempSync(join(tmpdir(), 'conclave-'));
 const file = join(folder, 'blocked');
 const proposalTimeoutMs = 60_000;

@@ -19,7 +19,7 @@ import { warningsOf } from '../../support/warnings.ts';
 
 const test = suite('slow disks');
 const OPTIONS = { reuseThreads: false, proposalTimeoutMs: 60_000, electionTimeoutMs: 1_000 };
-const stateMachine = new URL('../../support/machines/failing-machine.js', import.meta.url);
+const stateMachine = new URL('../../support/machines/failing-machine.ts', import.meta.url);
 
 async function statusOnceBlocked(cluster: Cluster): Promise<ClusterStatus> {
   await eventually(async () => (await cluster.status()).problems.join().includes('is blocked'), 'a blocked node');

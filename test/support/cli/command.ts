@@ -4,9 +4,10 @@ import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import * as assert from 'uvu/assert';
+import { builtFile } from '../../../src/base/platform/built-files.ts';
 import { eventually, withDeadline } from '../deadline.ts';
 
-export const mainFile = fileURLToPath(new URL('../../../src/cli/main.js', import.meta.url));
+export const mainFile = fileURLToPath(builtFile('src/cli/main.js'));
 
 export interface CommandResult {
   /** As in a shell, 128 plus the number of the signal if one ended it. */

@@ -10,7 +10,7 @@ const CLIENTS = 8;
 const [name = '', options = ''] = process.argv.slice(2);
 process.on('disconnect', () => process.exit());
 
-const stateMachine = new URL('../machines/bank-machine.js', import.meta.url);
+const stateMachine = new URL('../machines/bank-machine.ts', import.meta.url);
 const replica = await connectStateMachine({ ...(JSON.parse(options) as ConnectOptions), stateMachine });
 let count = 0;
 

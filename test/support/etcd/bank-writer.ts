@@ -9,7 +9,7 @@ export function startWriter(
   name: string,
   options: ConnectOptions,
   positions: Map<string, number>,
-  program: URL | string = new URL('bank-program.js', import.meta.url),
+  program: URL | string = new URL('bank-program.ts', import.meta.url),
 ) {
   const child = fork(program, [name, JSON.stringify(options)]);
   const closed = once(child, 'close');

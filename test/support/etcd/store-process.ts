@@ -16,7 +16,7 @@ import {
   type Watched,
 } from './store-messages.ts';
 
-const program = fileURLToPath(new URL('store-program.js', import.meta.url));
+const program = fileURLToPath(new URL('store-program.ts', import.meta.url));
 const OPENING_MS = 120_000;
 
 interface Waiting {

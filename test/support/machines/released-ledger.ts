@@ -11,11 +11,12 @@ export type StartLedger = (options: ClusterOptions, parameters: string) => Promi
 
 export async function loadReleasedLedger(commit: string): Promise<StartLedger> {
   const root = pathToFileURL(join(await buildRelease(commit), 'dist/'));
-  const module = new URL('test/support/machines/ledger-machine.js', root);
+  const module = new URL('test/support/machines/ledger-machine.ts', root);
   // Before 1.3.0, the folder of the definitions had another name.
   const folder = fs.existsSync(new URL('src/definitions', root)) ? 'definitions' : 'typed';
   fs.mkdirSync(new URL('.', module), { recursive: true });
-  fs.writeFileSync(module, fs.readFileSync(ledgerAt(), 'utf8').replace('/src/definitions/', `/src/${folder}/`));
+  const source = fs.readFileSync(ledgerAt(), 'utf8').replaceAll(".ts'", ".js'");
+  fs.writeFileSync(module, source.replace('/src/definitions/', `/src/${folder}/`));
   const release = (await import(new URL('src/index.js', root).href)) as { startCluster: typeof startCluster };
   const { default: released } = (await import(module.href)) as { default: typeof ledger };
   return async (options, parameters) => {

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import '../../../src/base/platform/build-if-stale.ts';
 import { eventually } from '../deadline.ts';
 import { repositoryRoot } from './repository.ts';
 import { CERTIFICATES, makePackagesFolder, PACKAGES } from '../runner/test-process.ts';
@@ -24,7 +25,7 @@ export interface Output {
   stderr: string;
 }
 
-const PACKER = 'dist/src/build/package/main.js';
+const PACKER = 'src/build/package/main.ts';
 const TIMEOUT_MS = 300_000;
 const limits = { killSignal: 'SIGKILL', maxBuffer: 1 << 26 } as const;
 /** What the tests build with Go or Maven runs for seconds, so optimising it would cost more than it saves. */

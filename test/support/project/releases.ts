@@ -14,6 +14,7 @@ export async function buildRelease(commit: string): Promise<string> {
   await runProgram(root, 'git', ['archive', `--output=${join(folder, 'release.tar')}`, commit]);
   await runProgram(folder, 'tar', ['-xf', 'release.tar']);
   await runProgram(folder, 'npm', ['ci', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund']);
+  // Up to 3.0.0, this flag compiles the tests into `dist/test`.
   await runProgram(folder, process.execPath, ['src/build/build.js', '--tests']);
   return folder;
 }

@@ -1,6 +1,6 @@
 /**
  * The project's own files, for tests about the project itself. The root is found through the package's own name, so
- * that it is the same for compiled tests and for sources.
+ * that it is the same in the copies of mutation testing.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';

@@ -4,8 +4,10 @@
  * instead.
  */
 import { existsSync, readFileSync } from 'node:fs';
+import { enableCompileCache } from 'node:module';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { NAME_FILTER } from './test-process.ts';
+import { NAME_FILTER, PACKAGES } from './test-process.ts';
 
 /** Only Linux also shows the time of the child processes that have ended, in hundredths of a second. */
 function usedCpuMs(): number {
@@ -21,6 +23,14 @@ function printCpuMs(): void {
   const used = usedCpuMs();
   process.stdout.write(`\n  CPU ms: ${used - printedCpuMs}\n`);
   printedCpuMs = used;
+}
+
+// Node's cache spares each process the stripping of types. It makes coverage less precise.
+if (!process.env['NODE_V8_COVERAGE']) {
+  enableCompileCache(join(import.meta.dirname, '../../../node_modules/.cache/compiled-tests'));
+  // Threads and child processes also load temporary files, so their cache ends with the run.
+  const { [PACKAGES]: folderOfRun } = process.env;
+  if (folderOfRun !== undefined) process.env['NODE_COMPILE_CACHE'] = join(folderOfRun, 'compiled');
 }
 
 process.on('exit', printCpuMs);

@@ -13,12 +13,12 @@ export interface SilenceWatch {
 export function watchSilence(silenceMs: number, tell: (line: string) => void): SilenceWatch {
   let output = '';
   const timer = setTimeout(() => {
-    const file = [...output.matchAll(/^\/.*?\/dist\/(.+\.test)\.js$/gm)].at(-1);
+    const file = [...output.matchAll(/^\/(?:.*\/)?(test\/.+\.test\.ts)$/gm)].at(-1);
     const current = output.slice(file?.index);
     const place =
       file === undefined || /^ {2}Total:/m.test(current)
         ? 'outside its tests'
-        : `in test ${current.split(/[•✘]/).length} of ${String(file[1])}.ts`;
+        : `in test ${current.split(/[•✘]/).length} of ${String(file[1])}`;
     tell(`silent for ${silenceMs / 1000} s, ${place}`);
   }, silenceMs);
   return {

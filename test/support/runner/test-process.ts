@@ -54,7 +54,7 @@ export function makePackagesFolder(): string {
   return folder;
 }
 
-const launcher = fileURLToPath(new URL('./launch.js', import.meta.url));
+const launcher = fileURLToPath(new URL('./launch.ts', import.meta.url));
 const liveGroups = new Set<number>();
 
 /** Ends every running test process, with all processes that it started. */
@@ -78,7 +78,7 @@ export async function runTestFiles(
   return { ...report, failed: Math.max(totals.failed, 1), problem };
 }
 
-/** Replaces each position in a compiled file, as stack traces have them, with that in its source. */
+/** Replaces each position in a bundle, as stack traces have them, with that in its source. */
 export function inTypeScript(output: string): string {
   const positions = /(?:file:\/\/)?(\/[^\s():]+\.[cm]?js):(\d+):(\d+)/g;
   return output.replace(positions, (position, path: string, line: string, column: string) => {

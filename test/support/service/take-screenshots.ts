@@ -1,6 +1,6 @@
 /**
  * Takes the pictures in `src/console/screenshots`, of a real cluster with clients: `node
- * dist/test/support/service/take-screenshots.js`. With a folder as its argument, it fills that instead with pictures to
+ * test/support/service/take-screenshots.ts`. With a folder as its argument, it fills that instead with pictures to
  * look through: each view, light and dark, wide and narrow, of an empty cluster, a busy one, and one with 5,000 topics.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -154,7 +154,7 @@ async function takeWithoutBrokers(browser: Browser): Promise<void> {
   await withCluster('nodes', { nodes: 3 }, (nodes) => take(nodes, 'nodes'));
   await withCluster(
     'bank',
-    { stateMachine: new URL('../machines/bank-machine.js', import.meta.url) },
+    { stateMachine: new URL('../machines/bank-machine.ts', import.meta.url) },
     async (runner) => {
       const client = runner.client(bank);
       for (const [at, account] of ['ann', 'bob', 'eve'].entries()) await client.deposit(account, 5 * (at + 1));

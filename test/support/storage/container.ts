@@ -6,7 +6,7 @@ import { createInterface, type Interface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { withDeadline } from '../deadline.ts';
 
-const program = fileURLToPath(new URL('container-program.js', import.meta.url));
+const program = fileURLToPath(new URL('container-program.ts', import.meta.url));
 const asRoot = process.getuid?.() === 0;
 const words = [...(asRoot ? [] : ['--map-root-user']), '--pid', '--fork', '--kill-child', '--mount-proc'];
 

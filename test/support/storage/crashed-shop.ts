@@ -2,7 +2,7 @@
 import { withCluster } from '../clusters.ts';
 import shop from '../machines/shop-machine.ts';
 
-export const SHOP_MODULE = new URL('../machines/shop-machine.js', import.meta.url);
+export const SHOP_MODULE = new URL('../machines/shop-machine.ts', import.meta.url);
 
 /** It has three acknowledged sales, with the request ids `sale-1` to `sale-3`. */
 export function crashShop(dataDir: string): Promise<void> {

@@ -3,7 +3,7 @@ import { startCluster } from '../../../src/index.ts';
 import shop from '../machines/shop-machine.ts';
 
 const [dataDir = ''] = process.argv.slice(2);
-const stateMachine = new URL('../machines/shop-machine.js', import.meta.url);
+const stateMachine = new URL('../machines/shop-machine.ts', import.meta.url);
 const cluster = await startCluster({ stateMachine, dataDir, snapshotEntries: 100, trailingEntries: 20 });
 const client = cluster.client(shop, { timeoutMs: 60_000 });
 await Promise.all(

@@ -9,10 +9,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
+import { builtFile } from '../../../src/base/platform/built-files.ts';
 import { findProgram } from '../../../bench/peers/availability.ts';
 import { download, makeOnce } from '../project/downloads.ts';
 import { runProgram } from '../project/installed-package.ts';
-import { repositoryRoot } from '../project/repository.ts';
 
 export interface WineOptions {
   /** A path of Linux. */
@@ -72,7 +72,7 @@ export function toWindowsPath(path: string): string {
 }
 
 /** The command of this checkout, as an argument for Node. */
-export const CONCLAVE = toWindowsPath(fileURLToPath(new URL('dist/src/cli/main.js', repositoryRoot)));
+export const CONCLAVE = toWindowsPath(fileURLToPath(builtFile('src/cli/main.js')));
 
 export function windowsSuite(what: string): WindowsSuite {
   const tests = suite(what);

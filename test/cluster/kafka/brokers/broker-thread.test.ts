@@ -16,7 +16,7 @@ const test = suite('cluster: the thread of a broker');
 
 const TIMEOUT_MS = 120_000;
 const SMALL = { nodes: 1, brokers: { count: 1, strict: false }, proposalTimeoutMs: TIMEOUT_MS };
-const CLIENT = fileURLToPath(new URL('../../../support/kafka/blocking-client.js', import.meta.url));
+const CLIENT = fileURLToPath(new URL('../../../support/kafka/blocking-client.ts', import.meta.url));
 
 async function open(cluster: Cluster): Promise<Socket> {
   const [host, port] = cluster.broker(1).address.split(':');

@@ -8,13 +8,14 @@ import { basename, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import * as compiled from '../../../../src/index.ts';
+import { builtFile } from '../../../../src/base/platform/built-files.ts';
+import * as source from '../../../../src/index.ts';
 import { randomUuid } from '../../../../src/base/random/random-uuid.ts';
 import { withDataDir } from '../../../support/storage/data-dirs.ts';
 import { runProgram } from '../../../support/project/installed-package.ts';
 
 const test = suite('cost of a start');
-const built = fileURLToPath(new URL('../../../../', import.meta.url));
+const built = fileURLToPath(builtFile(''));
 const PROGRAM = join(built, '../test/cluster/kafka/brokers/list-loaded.cjs');
 
 const EVERY_THREAD = ['comlink', 'piscina', 'node:perf_hooks', 'node:vm', 'node:zlib'];
@@ -83,11 +84,11 @@ test('the bundles are ASCII, which V8 keeps with one byte for each character', (
 });
 
 test('the exports that are loaded at their first call are functions, and give the same results', async () => {
-  const bundled = (await import(pathToFileURL(join(built, 'library/index.js')).href)) as typeof compiled;
+  const bundled = (await import(pathToFileURL(join(built, 'library/index.js')).href)) as typeof source;
   const kinds = (library: object): string[] =>
     Object.entries(library).map(([name, value]) => `${name}: ${typeof value}, ${/^class/.test(String(value))}`);
-  assert.equal(kinds(bundled), kinds(compiled));
-  assert.equal(bundled.defaultTopicConfig(), compiled.defaultTopicConfig());
+  assert.equal(kinds(bundled), kinds(source));
+  assert.equal(bundled.defaultTopicConfig(), source.defaultTopicConfig());
   assert.instance(await bundled.readMetadata('').catch((error: unknown) => error), bundled.ClusterError);
 });
 

@@ -11,7 +11,7 @@ import { countsAsFailure } from '../verdicts.ts';
 import type { State } from './main.ts';
 import { CLIENT, ORDERS, type ProgramPlan } from './plan.ts';
 
-const PROGRAM = fileURLToPath(new URL('main.js', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('main.ts', import.meta.url));
 const OF_KAFKA = ['ack-lost', 'write-refused', 'write-denied', 'evicted', 'rebalance', 'coordinator-moved'];
 const OF_SERVICE = ['service-killed', 'service-stopped', 'service-doubled', 'service-frozen'];
 const DEADLINE_MS = 850_000;

@@ -62,7 +62,7 @@ test('a spy can replace a method of such a view', async () => {
 });
 
 test("an open watch of a user's query gets the warning too", async () => {
-  const stateMachine = pathToFileURL(inRepository('dist/test/support/machines/bank-machine.js'));
+  const stateMachine = pathToFileURL(inRepository('test/support/machines/bank-machine.ts'));
   const fixture: StoreFixture = new Fixture({ stateMachine, nodes: 1, proposalTimeoutMs: 60_000 }, () => undefined);
   const run = () => runSetUps(fixture, (cluster) => cluster.watch(bank).balance('ann'));
   assert.match((await warningsOf(run).finally(() => fixture.stop())).join('\n'), WATCH);

@@ -110,7 +110,7 @@ test('a wait that fails because of a crash or a divergence has shown it', async 
 test("a definition's states are compared, also after a restore, and the error has the path", async () => {
   const options = {
     ...OPTIONS,
-    stateMachine: new URL('../../../support/machines/stamping-machine.js', import.meta.url),
+    stateMachine: new URL('../../../support/machines/stamping-machine.ts', import.meta.url),
   };
   const run = (isDeterministic: boolean) =>
     asOneTest(options, async (cluster) => {
@@ -128,7 +128,7 @@ test("a definition's states are compared, also after a restore, and the error ha
 test('a difference of states that verify() has shown passes', async () => {
   const options = {
     ...OPTIONS,
-    stateMachine: new URL('../../../support/machines/stamping-machine.js', import.meta.url),
+    stateMachine: new URL('../../../support/machines/stamping-machine.ts', import.meta.url),
   };
   await asOneTest(options, async (cluster) => {
     await cluster.client(stamps).add('a', false);
@@ -139,7 +139,7 @@ test('a difference of states that verify() has shown passes', async () => {
 test('a comparison of states that leaves out a node warns, unless two others stand in for a paused one', async () => {
   const options = {
     ...OPTIONS,
-    stateMachine: new URL('../../../support/machines/stamping-machine.js', import.meta.url),
+    stateMachine: new URL('../../../support/machines/stamping-machine.ts', import.meta.url),
   };
   const warningsWith = (paused: number) =>
     warningsOf(() =>

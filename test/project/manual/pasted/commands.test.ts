@@ -20,7 +20,7 @@ import { runSideBySide } from '../../../support/runner/side-by-side.ts';
 import { linesOf, readPageCommands } from './page-commands.ts';
 import { notesFor, PAGE_NOTES } from './page-notes.ts';
 
-const FOLLOW_PAGE = fileURLToPath(new URL('follow-page.js', import.meta.url));
+const FOLLOW_PAGE = fileURLToPath(new URL('follow-page.ts', import.meta.url));
 const NAMESPACES = ['--map-root-user', '--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
 /** The shell stays as the first process, which reaps orphans. `kafka` is the host to which a guide migrates. */
 const SET_UP = `PATH=$PATH:/usr/sbin ip link set lo up

@@ -5,6 +5,7 @@
  */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import './node-version.js';
 
 const WATCH_INTERVAL_MS = 100;
 
