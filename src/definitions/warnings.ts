@@ -21,10 +21,10 @@ export class Warnings {
   }
 
   /** Adds the warnings of `work` to `messages` by their causes, even those that were sent before. */
-  collect(messages: Map<string, string>, work: () => void): void {
+  collect<Result>(messages: Map<string, string>, work: () => Result): Result {
     this.#collected = messages;
     try {
-      work();
+      return work();
     } finally {
       this.#collected = null;
     }

@@ -139,6 +139,37 @@ test('the trial refuses a result of migrate that would leave a field empty', () 
   refuses({ sold: 0 }, (state) => state, /has state\.seats.*Return state\.sold/);
 });
 
+test('the trial refuses a declared field that is undefined, absent or NaN, at any depth', () => {
+  const former = { takings: 5, rates: { vat: 19 } };
+  const refuses = (initial: State, migrate: Migrate, message: RegExp) =>
+    assert.throws(() => upgraded(former, () => initial, migrate), message);
+  refuses({ revenue: 0 }, (state) => ({ revenue: state['taking'] }), /undefined for state\.revenue.*Version 1 stays/);
+  refuses({ revenue: null }, (state) => ({ revenue: state['taking'] }), /undefined for state\.revenue/);
+  refuses({ cents: 0 }, (state) => ({ cents: Number(state['taking']) * 100 }), /NaN for state\.cents/);
+  refuses({ cents: undefined }, () => ({ cents: Number.NaN }), /NaN for state\.cents/);
+  refuses({ takings: 0, rates: { tax: 0 } }, (state) => state, /lacks state\.rates\.tax/);
+  refuses({ a: { b: { constructor: 1 } } }, () => ({ a: { b: {} } }), /lacks state\.a\.b\.constructor/);
+});
+
+test('the trial accepts what state() declares as unset, and a name that was unset before', () => {
+  const accepts = (former: State, assigned: State, initial: State, result: State) =>
+    assert.equal(
+      upgraded(
+        former,
+        () => initial,
+        () => result,
+        assigned,
+      ),
+      result,
+    );
+  accepts({}, {}, { a: undefined, b: Number.NaN, c: { d: undefined } }, { a: undefined, b: Number.NaN, c: {} });
+  accepts({ users: { admin: { level: 9 } } }, { users: {} }, { members: { admin: { level: 9 } } }, { members: {} });
+  accepts({ mean: 0 }, { mean: Number.NaN }, { prices: { mean: 0 } }, { prices: { mean: Number.NaN } });
+  accepts({ job: { id: 0 } }, { job: null }, { job: { id: 0 } }, { job: null });
+  accepts({ job: { id: 0 } }, { job: null }, { id: 0 }, { id: undefined });
+  accepts({ job: null }, { job: { note: undefined } }, { job: { note: '' } }, { job: { note: undefined } });
+});
+
 test('the trial accepts added and dropped fields, and what commands have stored', () => {
   const keep: Migrate = (state) => state;
   assert.equal(

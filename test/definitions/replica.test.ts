@@ -157,9 +157,9 @@ test('a restore follows a new order of the fields, and refuses a new nested fiel
 test('an unknown command and a newer format are never skipped', () => {
   for (const name of ['pay', 'toString'])
     assert.throws(() => command(bank(), name), new RegExp(`The log contains the command "${name}"`));
-  const newer = Buffer.from('conclave/5 0\n');
-  assert.throws(() => bank().apply(newer, { index: 1, term: 1 }), /has format 5.*Upgrade/);
-  assert.throws(() => bank().restore(newer), /has format 5.*Upgrade/);
+  const newer = Buffer.from('conclave/6 0\n');
+  assert.throws(() => bank().apply(newer, { index: 1, term: 1 }), /has format 6.*Upgrade/);
+  assert.throws(() => bank().restore(newer), /has format 6.*Upgrade/);
 });
 
 test('a wrong definition is refused with its cause', () => {

@@ -67,7 +67,6 @@ test("a new log starts with its version's own state, unless other processes may 
   upgrade(shared);
   assert.equal([own.state(), shared.state()], [{ cents: 500 }, { cents: 0 }]);
   assert.throws(() => shared.apply(first, AT), /starts a new log/);
-  assert.is(definedOf(v1()).prepareUpgrade(false, 0), null);
 });
 
 test('a migration whose two trials differ is refused, but replays if it is in the log', () => {
@@ -90,7 +89,7 @@ test('an upgrade that keeps a call without its args is refused, but such a versi
   assert.is(definedOf(restoredFrom(upgraded.snapshot(), second)).prepareUpgrade(true, 0), null);
 });
 
-test('the hash of a migration covers what migrate returns, but no field that state() adds', () => {
+test('the hash of a migration covers what migrate returns, and the fields that state() adds', () => {
   function hashOf(returned: unknown, added = {}): unknown {
     const state = () => ({ cents: 0, returned: null as unknown, ...added });
     const replica = defineStateMachine({ ...v2, state, migrate: () => ({ cents: 0, returned }) })();
@@ -100,7 +99,7 @@ test('the hash of a migration covers what migrate returns, but no field that sta
   const stored = () => new Map<unknown, unknown>([[1n, { at: new Date(1), tags: new Set([Buffer.of(1), null]) }]]);
   // Processes of different releases compare it.
   assert.equal(hashOf(stored()), 192_049_351);
-  assert.equal(hashOf(stored(), { later: 1 }), hashOf(stored()));
+  assert.is.not(hashOf(stored(), { later: 1 }), hashOf(stored(), { later: 2 }));
   const values = [new Date(1), new Date(2), [1], new Set([1]), new Map([[1, 1]]), new Map([[1, 2]]), {}, { a: 1 }];
   assert.is(new Set(values.map((value) => JSON.stringify(hashOf(value)))).size, values.length);
 });
@@ -223,8 +222,8 @@ test('format 1 stays in force until an upgrade, which needs no new version', () 
   replica.apply(encodeCall('pay', [5], 0, 1), AT);
   assert.is(decodeSnapshot(replica.snapshot()).inForce.format, 1);
   const same = restoredFrom(replica.snapshot(), v1);
-  assert.is(headerOf(upgrade(same)), 'conclave/4');
-  assert.equal([headerOf(same.snapshot()), definedOf(same).version(), query(same, 'euros')], ['conclave/4', 1, 5]);
+  assert.is(headerOf(upgrade(same)), 'conclave/5');
+  assert.equal([headerOf(same.snapshot()), definedOf(same).version(), query(same, 'euros')], ['conclave/5', 1, 5]);
 });
 
 test('wrong options of versions are refused with the reason', () => {

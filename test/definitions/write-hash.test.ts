@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { must } from '../../src/base/errors/assert.ts';
 import { DEFINED, type DefinedMachine } from '../../src/consensus/state-machine/state-machine.ts';
 import type { Replica } from '../../src/definitions/definition.ts';
-import { encodeCall } from '../../src/definitions/format.ts';
+import { encodeCall, type FormatVersion } from '../../src/definitions/format.ts';
 import { defineStateMachine } from '../../src/definitions/state-machine.ts';
 import { runsOf } from '../support/in-full.ts';
 import { change, initial, show } from './random-commands.ts';
@@ -29,7 +29,7 @@ type Run = (state: State) => unknown;
 
 const lastHashOf = (replica: Replica<object>) => (Reflect.get(replica, DEFINED) as DefinedMachine).writeHashAt(7);
 
-function hashOf(run: Run, format: 2 | 3 | 4 = 4): number | null {
+function hashOf(run: Run, format: FormatVersion = 5): number | null {
   const commands = { run: (state: State) => void run(state) };
   const replica = defineStateMachine({ name: 'writes', state: createState, commands })();
   replica.apply(encodeCall('run', [], 0, format), { index: 7, term: 1 });
@@ -130,6 +130,11 @@ test('the order of two splices counts from format 4 on', () => {
   assert.equal([hashesIn(3), hashesIn(4)], [1, 2]);
 });
 
+test('an element that a splice replaces and the command then deletes counts from format 5 on', () => {
+  const run: Run = ({ queue }) => (queue.splice(1, 1, { id: 9, done: false }), Reflect.deleteProperty(queue, 1));
+  assert.equal([hashOf(run, 4), hashOf(run, 5) === 0], [0, false]);
+});
+
 test('all sequences of three changes that leave different arrays have different hashes', () => {
   const steps: ((list: unknown[]) => unknown)[] = [
     (list) => list.unshift('x'),
@@ -145,6 +150,8 @@ test('all sequences of three changes that leave different arrays have different 
     (list) => list.splice(1, 0, 'x'),
     (list) => list.splice(1, 1, undefined),
     (list) => list.splice(1, 2, 'y'),
+    (list) => list.splice(1, 1, 'y'),
+    (list) => (list[1] = undefined),
     (list) => list.splice(2, 0, ...list.splice(0, 1)),
   ];
   const lists = new Map<number | null, string>();

@@ -67,7 +67,7 @@ onCluster('a prefix gets entries of format 2, which release 1.4.0 reads, until u
   };
   assert.equal([...(await formats())].sort(), ['conclave/1', 'conclave/2']);
   await replica.upgrade();
-  assert.ok((await formats()).has('conclave/4'));
+  assert.ok((await formats()).has('conclave/5'));
 });
 
 onCluster('up and status name the step for a prefix with an older format, until it is upgraded', async (etcd) => {

@@ -49,7 +49,8 @@ export function applyCall(replica: Replica<object>, call: HandlerCall): Outcome 
 function upgrade(former: DefinedReplica, next: DefinedReplica, { index, now }: SimulatedCall): Violation | null {
   try {
     next.restore(former.snapshot());
-    next.apply(must(next[DEFINED].prepareUpgrade(false, now), 'a later version needs an upgrade'), { index, term: 1 });
+    // As for a shared log, so that a state without commands is migrated too.
+    next.apply(must(next[DEFINED].prepareUpgrade(true, now), 'a later version needs an upgrade'), { index, term: 1 });
     return null;
   } catch (error) {
     return new Violation('upgrade', [messageOf(error), ...userFramesOf(error)].join('\n'));

@@ -6,6 +6,8 @@ import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.t
 import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.ts';
 import { generatedRequestId } from '../../../src/consensus/state-machine/request-id.ts';
 import { sizeOfDefinedResult, sizeOfPlainResult } from '../../../src/consensus/state-machine/result-size.ts';
+import { DEFINED } from '../../../src/consensus/state-machine/state-machine.ts';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.ts';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.ts';
 import { simulate } from '../../../src/simulation/testing.ts';
@@ -19,11 +21,15 @@ function createTester({
   hasBudget = true,
   outcomes = 100_000,
   resultOf = (mib: number): unknown => 'x'.repeat(mib * MIB - 64),
+  isDefinition = false,
 } = {}) {
   const { sizeOfResult, ...machine } = hostUserMachine({
     apply: (entry) => resultOf(Number(Buffer.from(entry))),
     snapshot: () => new Uint8Array(),
     restore: () => undefined,
+    ...(isDefinition && {
+      [DEFINED]: defineStateMachine({ name: 'any', state: () => ({}), commands: {} })()[DEFINED as never],
+    }),
   });
   const state = createReplicatedState({ ...machine, ...(hasBudget && sizeOfResult && { sizeOfResult }) }, BOOTSTRAP, {
     requestIds: { outcomes, digests: 10 },
@@ -93,14 +99,57 @@ test('a replay, an untrimmed snapshot and a trimmed one give the same state, and
   }
 });
 
-test("a size leaves out an error's message and fields, but no other message, and the metadata has none", () => {
+test("a size leaves out an error's message and fields, only for a definition, and the metadata has none", () => {
   const long = 'x'.repeat(1_000);
   const failure = (text: string) => ({ name: 'Error', message: text, fields: text });
   assert.is(sizeOfDefinedResult(failure(long)), sizeOfDefinedResult({ name: 'Error', message: '' }));
-  assert.is(sizeOfPlainResult([{ error: { message: long } }]), sizeOfPlainResult([{ error: { message: '' } }]));
-  for (const result of [{ name: 'ann', message: long }, [new Uint8Array(1_000)], { [long]: 1 }, 256n ** 1_000n])
+  for (const result of [
+    failure(long),
+    [{ error: { message: long } }],
+    [new Uint8Array(1_000)],
+    { [long]: 1 },
+    256n ** 1_000n,
+  ])
     assert.ok(sizeOfPlainResult(result) > 1_000);
   assert.is(createMetadataMachine().sizeOfResult, undefined);
+});
+
+const failingWith = (text: 'message' | 'fields', share = 1) =>
+  createTester({
+    isDefinition: true,
+    resultOf: (mib) => ({ name: 'Stale', message: 'short', code: 7, [text]: 'x'.repeat(mib * share * MIB) || 'short' }),
+  });
+
+for (const text of ['message', 'fields'] as const)
+  test(`beyond 8 MiB of ${text}, a definition's oldest long errors keep only their name and code`, () => {
+    const tester = failingWith(text);
+    const sizes = [0, 3, 3, 9, 3];
+    const lengths = ({ write }: typeof tester) =>
+      sizes.map((mib, id) => Math.floor(JSON.stringify(write(`id-${id}`, mib)?.result).length / MIB));
+    assert.equal(lengths(tester), sizes);
+    const restored = failingWith(text);
+    restored.restore(tester.state);
+    for (const each of [tester, restored]) {
+      assert.equal(lengths(each), [0, 0, 3, 0, 3]);
+      assert.match(JSON.stringify(each.write('id-0', 0)?.result), '"message":"short"');
+      assert.match(
+        JSON.stringify(each.write('id-1', 3)?.result),
+        /^{"name":"Stale","code":7,"message":"[^"]*no longer kept."}$/,
+      );
+    }
+  });
+
+test('replicas whose errors differ in length have one digest, and forgotten ids return their bytes', () => {
+  const testers = [failingWith('fields'), failingWith('fields', 1 / 4)];
+  for (const { write } of testers) for (let id = 0; id < 5; id += 1) write(`id-${id}`, 3);
+  assert.is(new Set(testers.map(({ state }) => state.digest())).size, 1);
+  const { write } = createTester({
+    isDefinition: true,
+    outcomes: 2,
+    resultOf: () => ({ message: 'x'.repeat(3 * MIB) }),
+  });
+  for (let id = 0; id < 9; id += 1) write(`id-${id}`, 3);
+  assert.ok(JSON.stringify(write('id-7', 3)?.result).length > MIB);
 });
 
 test('a result keeps the order of its fields in a snapshot, while the digest ignores that order', () => {
