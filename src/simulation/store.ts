@@ -10,6 +10,7 @@ import type { Leadership } from '../consensus/raft/messages.ts';
 import { openUnaddressed, type Result } from '../consensus/state-machine/envelope.ts';
 import type { ClientId } from '../consensus/node/effects.ts';
 import { NodeStore, type NodeStoreOptions } from '../consensus/node/node-store.ts';
+import { RaftHashes } from '../consensus/node/raft-hashes.ts';
 import { SharedHashes } from '../consensus/node/shared-hashes.ts';
 import type { StoreShell, StoreTimer } from '../consensus/node/store-shell.ts';
 import type { StoreInput, StoreToHost } from '../consensus/ports/messages.ts';
@@ -74,7 +75,7 @@ export class SimulatedStore implements StoreThread {
       callTimeoutMs: Number.POSITIVE_INFINITY,
       pullWindowBytes: world.plan.pullBytes,
       postHost: (message) => this.#postClient(null, message),
-      hashes: compared && new SharedHashes(compared.hashes),
+      hashes: compared && ((store) => new RaftHashes(store, new SharedHashes(compared.hashes))),
       isTracing: false,
     });
     this.#store.attachClient(BROKER, (message) => this.#postClient(BROKER, message));
@@ -99,7 +100,6 @@ export class SimulatedStore implements StoreThread {
     if (message.kind === 'leadership') this.#followLeadership(message.leadership);
     else if ('batch' in message) {
       this.#waitingReads.set(message.batch.id, message.index);
-      this.#divergence?.readArrived(message.batch.id);
       this.#world.client.readReachedStore(node, message.batch.id);
     } else if (message.kind === 'snapshotWrite' && message.write.done) {
       checkReceivedSnapshot(this.#world.history, node, message.write.snapshot);
@@ -107,7 +107,8 @@ export class SimulatedStore implements StoreThread {
     this.#store.receiveFromNode(message);
     // A diverged store sends no results.
     if (this.#divergence?.isDiverged === true) this.#owedResults = 0;
-    if (this.#world.checksProgress) checkWaitingReads(node, this.#waitingReads);
+    // Where replicas are compared, a read also waits for the leader's hashes.
+    if (this.#world.checksProgress && this.#divergence === undefined) checkWaitingReads(node, this.#waitingReads);
     demand(
       this.#owedResults === 0,
       'result reaches its client',

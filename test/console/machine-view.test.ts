@@ -150,7 +150,7 @@ inBrowser('a diverged node is shown with the step', () =>
         await problems
           .getByText(/node 2 has diverged: the command "drift" at log index \d+.*node 1 is sound/)
           .waitFor();
-        await problems.getByText('restart all replicas').waitFor();
+        await problems.getByText('stop all nodes').waitFor();
         await page.getByRole('link', { name: 'node 2 has diverged; node 1 is sound' }).waitFor();
         const choices = await page.getByLabel('Read from').locator('option').allTextContents();
         assert.equal(choices, ['any node (now 1)', 'node 1', 'node 2 (diverged)']);

@@ -48,7 +48,7 @@ onCluster('a process notices a differing result, live and in a replay, and saves
   const warnings = await warningsOf(async () => {
     await using live = await connect(etcd, '/differs', 'fixed');
     await rejects(writer.client(till).pay(30), /a typo/);
-    const divergence = { index: (await writer.status()).appliedIndex, command: 'pay' };
+    const divergence = { kind: 'entry', index: (await writer.status()).appliedIndex, command: 'pay' };
     await eventually(async () => !(await live.status()).healthy, 'the live process to notice');
     await rejects(connect(etcd, '/differs', 'fixed'), {
       code: 'InvalidArgument',

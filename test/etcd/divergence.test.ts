@@ -156,12 +156,47 @@ for (const step of ['takeSnapshot', 'close'] as const)
     assert.is(warnings.length, 1);
   });
 
-onCluster('with bytes, a process that has only replayed the log saves nothing at its stop', async (etcd) => {
-  const start = () => connect(etcd, '/bytes-replay', '', { stateMachine: scriptedMachine });
+onCluster('with bytes, a process that has only replayed the log saves it only if that was compared', async (etcd) => {
+  const start = (compareResults = true) =>
+    connect(etcd, '/bytes-replay', '', { stateMachine: scriptedMachine, compareResults });
+  const listChunks = () => keysInEtcd(etcd.endpoints[0] ?? '', '/bytes-replay/snapshots/');
   await using writer = await start();
   await writer.propose(entryOf('count'));
+  await (await start(false)).close();
+  assert.equal(await listChunks(), []);
   await (await start()).close();
-  assert.equal(await keysInEtcd(etcd.endpoints[0] ?? '', '/bytes-replay/snapshots/'), []);
+  assert.is((await listChunks()).length, 1);
+});
+
+for (const kind of ['a definition', 'bytes'] as const)
+  onCluster(`with ${kind}, of two overlapping commands that differ, only one is acknowledged`, async (etcd) => {
+    const isBytes = kind === 'bytes';
+    const start = (code: string) =>
+      connect(etcd, `/overlap-${String(isBytes)}`, code, isBytes ? { stateMachine: scriptedMachine } : {});
+    await warningsOf(async () => {
+      const replicas = [await start('step=1'), await start('step=100')];
+      const outcomes = await Promise.allSettled(
+        replicas.map((replica) => (isBytes ? replica.propose(entryOf('threadId')) : replica.client(score).add())),
+      );
+      const verdicts = outcomes.map((each) => (each.status === 'fulfilled' ? 'sound' : String(each.reason)));
+      assert.is(verdicts.filter((verdict) => verdict === 'sound').length, 1);
+      assert.match(verdicts.join(), /has diverged/);
+      await Promise.all(replicas.map((replica) => replica.close()));
+      await using restarted = await start('step=7');
+      assert.is((await restarted.status()).divergence, undefined);
+    });
+  });
+
+onCluster('a linearizable read of an entry without a hash decides which run counts', async (etcd) => {
+  await warningsOf(async () => {
+    await using writer = await connect(etcd, '/reads', 'step=1', { compareResults: false });
+    await using first = await connect(etcd, '/reads', 'step=100');
+    await using second = await connect(etcd, '/reads', 'step=1');
+    await add(writer, 1);
+    assert.is(await first.client(score).points(), 100);
+    await rejects(second.client(score).points(), /has diverged/);
+    assert.is(await second.client(score, { consistency: 'local' }).points(), 1);
+  });
 });
 
 test.run();

@@ -106,7 +106,8 @@ test('a process that diverges during its upload publishes nothing, and removes i
   writer.kill();
   diverging.takeSnapshot();
   await prefix.until(() => prefix.etcd.read(keys.chunks, 'snapshots0').length > 0, 'a chunk');
-  prefix.write(put(hashesKey(2), encodeHashes([[2, 0]])));
+  prefix.write(put(hashesKey(3), encodeHashes([[3, 0]])));
+  diverging.write();
   await prefix.wait(200);
   assert.equal(
     prefix.etcd.read(keys.snapshot, '~').map(({ key }) => key),

@@ -12,7 +12,8 @@ const test = suite('the simulations of etcd');
 
 const results = resultsInTable();
 for (const [place, defect] of SEEDED_DEFECTS.entries()) {
-  if (defect.detector !== 'etcd snapshots' && defect.file !== 'etcd/log/read-barrier') continue;
+  const isOfReplicas = defect.detector === 'etcd snapshots' || defect.detector === 'etcd divergence';
+  if (!isOfReplicas && defect.file !== 'etcd/log/read-barrier') continue;
   test(`it finds the planted defect: ${defect.name}`, async () => {
     assert.ok(await searchDefect(defect, results[place]?.seeds));
   });

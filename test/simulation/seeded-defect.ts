@@ -19,6 +19,7 @@ export type DetectorName =
   | 'quorum'
   | 'etcd log'
   | 'etcd snapshots'
+  | 'etcd divergence'
   | 'brokers'
   | 'share groups'
   | 'offsets'

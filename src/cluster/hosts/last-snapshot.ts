@@ -1,5 +1,5 @@
-/** The snapshot at a clean stop: of a definition in a data folder, and of any user's state machine on etcd. */
-import { isRefusedReplay } from '../../consensus/state-machine/result-difference.ts';
+/** The snapshot of a user's state machine at a clean stop, in a data folder or on etcd. */
+import { isRefusedReplay } from '../../consensus/state-machine/divergence-advice.ts';
 import { FAILED_SNAPSHOT } from '../../consensus/state-machine/snapshot-not-saved.ts';
 import { isUnsupportedVersion } from '../../consensus/state-machine/state-machine.ts';
 import { ClusterError, messageOf } from '../../base/errors/errors.ts';

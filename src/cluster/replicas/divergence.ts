@@ -4,7 +4,8 @@ import type { DivergenceReport } from '../../consensus/client/router.ts';
 import { MAX_DELAY_MS } from '../../consensus/client/start-options.ts';
 import { deadlineIn, remainingMs, type Deadline } from '../../consensus/client/waiting.ts';
 import { includesMember } from '../../consensus/raft/configuration.ts';
-import { refuseDiverged, type ResultDifference } from '../../consensus/state-machine/result-difference.ts';
+import { adviseOnDivergence, refuseDiverged } from '../../consensus/state-machine/divergence-advice.ts';
+import type { ResultDifference } from '../../consensus/state-machine/result-difference.ts';
 import type { EventFeed } from '../events.ts';
 import { LAST_SNAPSHOT_TIMEOUT_MS } from '../hosts/last-snapshot.ts';
 import type { NodeHost } from '../hosts/node-host.ts';
@@ -30,13 +31,17 @@ export class Divergence {
     return this.#verdicts.size > 0;
   }
 
+  get advice(): string {
+    return adviseOnDivergence(this.#host.options.files === null ? 'none' : 'folder');
+  }
+
   has(id: number): boolean {
     return this.#verdicts.has(id);
   }
 
   /** A difference of whole states may have begun at any index, so the node's own snapshot may be wrong too. */
   doubtsSnapshotOf(id: number): boolean {
-    return this.#verdicts.get(id)?.path !== undefined;
+    return this.#verdicts.get(id)?.kind === 'state';
   }
 
   /** Null if no node has diverged. */
@@ -54,7 +59,11 @@ export class Divergence {
     const report = this.report();
     if (report === null) return null;
     const description = this.#describe(report);
-    return refuseDiverged(refused === undefined ? description : `${refused}, since ${description}`, report);
+    return refuseDiverged(
+      refused === undefined ? description : `${refused}, since ${description}`,
+      report,
+      this.advice,
+    );
   }
 
   /** Throws if this node has diverged. */
@@ -98,9 +107,10 @@ export class Divergence {
     const isFirst = !this.exists;
     for (const id of added) this.#verdicts.set(id, difference);
     const soundNodes = this.#soundNodes().map(({ id }) => id);
+    const { kind: _kind, ...place } = difference;
     for (const node of added) {
       const message = this.#describe({ ...difference, nodes: [node], soundNodes, refusesCommands: false });
-      events.emit('node', { node, change: 'diverged', ...difference, soundNodes, message });
+      events.emit('node', { node, change: 'diverged', ...place, soundNodes, message });
     }
     const refusal = isFirst ? this.refusal() : null;
     if (refusal !== null) replicas.failures.addDivergence(refusal.message, difference.index);
@@ -138,8 +148,8 @@ export class Divergence {
 
   /** A path can contain keys of the state, which a caller must not see. */
   #refuseCall(report: NodeDivergence): ClusterError {
-    const shown = report.path === undefined ? report : { ...report, path: 'the state' };
-    return refuseDiverged(this.#describe(shown), report);
+    const { path: _path, ...shown } = report;
+    return refuseDiverged(this.#describe(shown), report, this.advice);
   }
 
   #soundNodes(): NodeHost[] {

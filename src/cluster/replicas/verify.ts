@@ -42,7 +42,7 @@ async function markDiverged(host: ClusterHost, leaderId: number, found: StateDif
   const isSound = leader !== undefined && leader.comparedIndex >= index && !divergence.has(leaderId);
   if (!isSound || !groups.flat().includes(leaderId)) return;
   const ids = groups.filter((group) => !group.includes(leaderId)).flat();
-  const difference = { index, command: null, path: path ?? 'the state' };
+  const difference = { kind: 'state', index, command: null, ...(path !== null && { path }) } as const;
   divergence.record(ids, difference);
   const stores = ids.flatMap((id) => nodes.get(id)?.instance?.store ?? []);
   await Promise.allSettled(stores.map((store) => store.markDiverged(difference)));

@@ -50,8 +50,8 @@ export function differenceAt(
   runs: readonly EntryRun[],
   definition: DefinedMachine | undefined,
 ): ResultDifference {
-  if (migrationHash !== null) return { index, command: 'migrate' };
+  if (migrationHash !== null) return { kind: 'entry', index, command: 'migrate' };
   const run = runs.find((each) => each.firstIndex <= index && index <= lastIndexOf(each));
   const envelope = run === undefined ? null : openEnvelope(payloadAt(run, index - run.firstIndex));
-  return { index, command: envelope && (definition?.commandIn(envelope.command) ?? null) };
+  return { kind: 'entry', index, command: envelope && (definition?.commandIn(envelope.command) ?? null) };
 }

@@ -1,6 +1,7 @@
 /** How a store tells its host, and the host its user, that a snapshot was not saved. */
 import { ClusterError, isError, type ErrorValue } from '../../base/errors/errors.ts';
-import { describeDifference, refuseDiverged, type ResultDifference } from './result-difference.ts';
+import { refuseDiverged } from './divergence-advice.ts';
+import { describeDifference, type ResultDifference } from './result-difference.ts';
 
 /** The cause of the one warning for all snapshots that fail after a write or at a stop. */
 export const FAILED_SNAPSHOT = 'failed snapshot';
@@ -24,7 +25,7 @@ export function reviveSnapshotError(error: unknown): unknown {
   return code === undefined ? error : new ClusterError(code, (error as Error).message);
 }
 
-export function refuseSnapshot(difference: ResultDifference, advice?: string): ClusterError {
+export function refuseSnapshot(difference: ResultDifference, advice: string): ClusterError {
   const description = `no snapshot was saved, since this replica has diverged: ${describeDifference(difference)}`;
   return refuseDiverged(description, difference, advice);
 }

@@ -19,7 +19,7 @@ export interface EtcdLogConfig {
   readonly stateMachine?: string | undefined;
   /** The start loads the newest snapshot even if the entries before it remain. */
   readonly startsFromSnapshot?: boolean | undefined;
-  /** The store gets the hashes of the results that other processes have acknowledged. */
+  /** The store gets the hashes of the results that processes have published. */
   readonly checksResults?: boolean | undefined;
 }
 

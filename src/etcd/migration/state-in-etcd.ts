@@ -8,6 +8,7 @@ import type { ResultDifference } from '../../consensus/state-machine/result-diff
 import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.ts';
 import { createMetadataMachine } from '../../metadata/metadata-state-machine.ts';
 import { hashEntries } from '../../consensus/node/hashed-entries.ts';
+import { PublishedHashes } from '../../consensus/node/published-hashes.ts';
 import { ResultCheck } from '../../consensus/node/result-check.ts';
 import { refuseState } from '../../offline/stored-state.ts';
 import { CompactedRevision, type EtcdKeys } from './etcd-keys.ts';
@@ -101,8 +102,9 @@ async function tryToRead<Machine extends HostedStateMachine>(
     });
   const machine = await source.create();
   const state = createReplicatedState(machine, noMembers);
+  const check = new ResultCheck({ definition: machine.definition });
   // Only a user's state machine has hashes.
-  const check = source.name === undefined ? null : new ResultCheck({ definition: machine.definition });
+  const hashes = source.name === undefined ? null : new PublishedHashes(check);
   try {
     if (snapshot !== null) {
       const bytes = await readChunks(find, snapshot);
@@ -110,13 +112,13 @@ async function tryToRead<Machine extends HostedStateMachine>(
         throw new UnreadableLog(`this state machine cannot restore the snapshot at ${snapshot.index}`);
       }
     }
-    if (check !== null) await readHashes(find, check, state.appliedIndex);
-    await applyUpTo(find, { state, check, machine }, head, source.name);
+    if (hashes !== null) await readHashes(find, hashes, state.appliedIndex);
+    await applyUpTo(find, { state, hashes, machine }, head, source.name);
   } catch (error) {
     if (error instanceof MissingKey && revision !== first.revision) return null;
     throw error;
   }
-  return { head, controller: controllerIn(controllers), state, machine, divergence: check?.difference ?? null };
+  return { head, controller: controllerIn(controllers), state, machine, divergence: check.difference };
 }
 
 function controllerIn(found: readonly KeyValue[] | undefined): string | null {
@@ -138,11 +140,11 @@ async function readChunks(find: Find, snapshot: SnapshotRecord): Promise<Uint8Ar
   throw new UnreadableLog(`the snapshot at ${index} has ${content.length} bytes, not ${bytes}`);
 }
 
-/** Gives the check the published hashes of the entries after `appliedIndex`. */
-async function readHashes(find: Find, check: ResultCheck, appliedIndex: number): Promise<void> {
+/** Adds the published hashes of the entries after `appliedIndex`. */
+async function readHashes(find: Find, hashes: PublishedHashes, appliedIndex: number): Promise<void> {
   for (let from = hashesKey(appliedIndex + 1); ;) {
     const [found = []] = await find(get(from, { to: afterIndexes(keys.hashes), limit: BATCHES_PER_READ }));
-    check.acknowledged(found.flatMap(decodeHashes), appliedIndex);
+    hashes.add(found.flatMap(decodeHashes), appliedIndex);
     const last = found[BATCHES_PER_READ - 1];
     if (last === undefined) return;
     from = afterKey(last.key);
@@ -151,17 +153,17 @@ async function readHashes(find: Find, check: ResultCheck, appliedIndex: number):
 
 interface Replay {
   readonly state: ReplicatedState;
-  readonly check: ResultCheck | null;
+  readonly hashes: PublishedHashes | null;
   readonly machine: HostedStateMachine;
 }
 
 /** The last batch must be the one that `head` names, since the prefix may have a new log by now. */
-async function applyUpTo(find: Find, { state, check, machine }: Replay, head: Head, name?: string): Promise<void> {
+async function applyUpTo(find: Find, { state, hashes, machine }: Replay, head: Head, name?: string): Promise<void> {
   const apply = (batch: LogBatch): void => {
     const isOfOtherLog = lastIndexOf(batch) >= head.index && batch.batch !== head.batch;
     if (batch.firstIndex !== state.appliedIndex + 1 || isOfOtherLog) throw missingEntry(state.appliedIndex + 1);
     const results = state.applyRuns([batch]);
-    check?.applied([batch], hashEntries([batch], results, machine.definition));
+    hashes?.applied([batch], hashEntries([batch], results, machine.definition));
   };
   const rest = state.appliedIndex < head.index ? await findBatchFrom(find, state.appliedIndex + 1, name) : null;
   if (rest !== null) apply(rest);

@@ -31,6 +31,8 @@ export interface HealthProblem<Reason extends string = string> {
   names: string[];
   /** One readable line. */
   detail: string;
+  /** What to do about it. Only a divergence has advice. */
+  advice?: string;
 }
 
 /** The counts cover all of the metadata. */

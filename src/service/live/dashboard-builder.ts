@@ -22,7 +22,6 @@ import type {
   DashboardNode,
   DashboardState,
 } from './dashboard-state.ts';
-import { adviseOnDivergence } from '../../consensus/state-machine/result-difference.ts';
 import { summarizeDivergence } from '../../cluster/status.ts';
 import { isEtcd } from '../../etcd/is-etcd.ts';
 import type { Served, ServedStatus } from '../served.ts';
@@ -55,7 +54,7 @@ export class DashboardBuilder {
     const metrics = await served.handle.metrics({ metadata: false });
     const status = await this.#judgement(metrics);
     const { healthy, reasons, metadata } = status;
-    const advice = adviseOnDivergence(reasons);
+    const advice = reasons.find((each) => each.advice !== undefined)?.advice;
     const divergenceSummary = isEtcd(status) ? undefined : summarizeDivergence(status);
     const faults = withPartitionAsOne(faultsInForce(served, status, metrics), metrics);
     return {

@@ -1,5 +1,4 @@
 /** Shows the `Lineage` what one incarnation of a store acknowledges, saves and serves. */
-import { must } from '../../base/errors/assert.ts';
 import type { StoreToHost } from '../../consensus/ports/messages.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import type { Lineage } from './lineage.ts';
@@ -8,17 +7,11 @@ export class DivergenceChecks {
   isDiverged = false;
   readonly #lineage: Lineage;
   readonly #node: SimulatedNode;
-  /** The last acknowledged index when each open read arrived, by its id. */
-  readonly #reads = new Map<number, number>();
   #capturedState = 0;
 
   constructor(lineage: Lineage, node: SimulatedNode) {
     this.#lineage = lineage;
     this.#node = node;
-  }
-
-  readArrived(id: number): void {
-    this.#reads.set(id, this.#lineage.acknowledgedIndex);
   }
 
   captured(): void {
@@ -31,8 +24,7 @@ export class DivergenceChecks {
 
   posted(message: StoreToHost): void {
     const { id } = this.#node.member;
-    if (message.kind === 'readAnswers')
-      this.#lineage.checkRead(id, this.#state, must(this.#reads.get(message.batch), 'an open read'));
+    if (message.kind === 'readAnswers') this.#lineage.noteRead(id, this.#state, message.index);
     else if (message.kind === 'answers') {
       const results = message.runs.flatMap((run) => run.results);
       for (const state of results) if (typeof state === 'number') this.#lineage.noteResult(id, state);

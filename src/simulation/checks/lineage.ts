@@ -1,6 +1,6 @@
 /**
  * Checks replicas that may differ. Each state is a point in a tree, whose parent is the state before its entry. Every
- * acknowledged result and every saved snapshot must lie on one path, and no linearizable read may leave that path.
+ * acknowledged result, saved snapshot and linearizable read must lie on one path.
  */
 import { must } from '../../base/errors/assert.ts';
 import { demand } from './violation.ts';
@@ -13,8 +13,6 @@ interface State {
 export const EMPTY_STATE = 0;
 
 export class Lineage {
-  /** The log index of the latest acknowledged result. */
-  acknowledgedIndex = 0;
   /** By their numbers. */
   readonly #states: State[] = [{ index: 0, parent: EMPTY_STATE }];
   readonly #numbers = new Map<string, number>();
@@ -33,23 +31,17 @@ export class Lineage {
 
   noteResult(node: number, state: number): void {
     this.#settle(state, `node ${node} acknowledges`);
-    this.acknowledgedIndex = Math.max(this.acknowledgedIndex, this.#stateOf(state).index);
   }
 
   noteSnapshot(node: number, state: number): void {
     this.#settle(state, `node ${node} saves`);
   }
 
-  /** `acknowledgedIndex`: its value when the read began. */
-  checkRead(node: number, state: number, acknowledgedIndex: number): void {
+  /** `index`: the applied index at which the read was evaluated. `state` may be a later one. */
+  noteRead(node: number, state: number, index = Number.POSITIVE_INFINITY): void {
     let seen = state;
-    while (this.#stateOf(seen).index > acknowledgedIndex) seen = this.#stateOf(seen).parent;
-    const { index } = this.#stateOf(seen);
-    demand(
-      this.#path.get(index) === seen,
-      'linearizable read',
-      () => `node ${node} serves a read, although it differs from the acknowledged result at ${index}`,
-    );
+    while (this.#stateOf(seen).index > index) seen = this.#stateOf(seen).parent;
+    this.#settle(seen, `node ${node} serves`);
   }
 
   checkVerdict(node: number, index: number): void {
@@ -66,7 +58,7 @@ export class Lineage {
       demand(
         !this.#path.has(index),
         'equal answers',
-        () => `${action} a state that differs at ${index} from one that was acknowledged or saved`,
+        () => `${action} a state that differs at ${index} from one that was acknowledged, saved or read`,
       );
       this.#path.set(index, each);
     }

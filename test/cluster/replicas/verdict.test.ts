@@ -54,7 +54,7 @@ test('a diverged minority serves only local reads, gets no lead, and is sound af
     await eventually(async () => (await cluster.status()).divergence?.soundNodes.length === 2, 'two sound nodes');
     assert.equal(
       { ...divergence, soundNodes: [] },
-      { command: 'placeOn', nodes: [2], soundNodes: [], refusesCommands: false },
+      { kind: 'entry', command: 'placeOn', nodes: [2], soundNodes: [], refusesCommands: false },
     );
     await checkReadiness(cluster, 200);
     const event = cluster.recentEvents().find(({ change }) => change === 'diverged');
@@ -75,7 +75,10 @@ test('a diverged minority serves only local reads, gets no lead, and is sound af
     assert.is((await cluster.waitForHealthy()).divergence, undefined);
   });
   assert.is(warnings.length, 1);
-  assert.match(warnings.join(), /Node 2 has diverged.*"placeOn".*library that makes ids.*restart all.*compareResults/);
+  assert.match(
+    warnings.join(),
+    /Node 2 has diverged.*"placeOn".*library that makes ids.*stop all nodes.*compareResults/,
+  );
 });
 
 test('with half of the voters diverged, commands are refused, and queries and backups come from the sound node', () =>
@@ -271,5 +274,21 @@ test("a diverged node takes the leader's snapshot at an equal index, if no furth
       assert.is(await restart(), 'usual');
     });
   }));
+
+test('without a data folder, the advice keeps the process and its acknowledged state', async () => {
+  const [warning] = await run({}, async (cluster) => {
+    await cluster.client(orders).placeOn([2, 3]);
+    await untilDiverged(cluster, [2, 3]);
+    const { reasons } = await cluster.status();
+    assert.match(reasons.find(({ reason }) => reason === 'divergedNodes')?.advice ?? '', /Keep this process running/);
+    const nodes = [1, 2, 3].map((id) => cluster.node(id));
+    for (const node of nodes) await node.stop();
+    await Promise.all(nodes.toReversed().map((node) => node.restart()));
+    await cluster.waitForHealthy();
+    for (const { id } of nodes) assert.equal(await idsOn(cluster, id), ['usual']);
+  });
+  assert.match(warning ?? '', /Keep this process running.*stop all nodes, and only then start them/);
+  assert.not.match(warning ?? '', /restart all replicas/);
+});
 
 test.run();

@@ -7,17 +7,17 @@ import { createHashMemory, SharedHashes } from '../../../src/consensus/node/shar
 import { ResultFile } from '../../../src/consensus/storage/result-file.ts';
 import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.ts';
 import { sessionOf } from '../state-machine/replicated-tester.ts';
-import { DrivenStore, READ_TEXT } from './driven-store.ts';
+import { DrivenStore, onRaft, READ_TEXT } from './driven-store.ts';
 
 const test = suite('stores that share their hashes');
 const FOLLOWED = { answer: false };
-const AT_A = { index: 2, command: 'add' };
+const AT_A = { kind: 'entry', index: 2, command: 'add' };
 
 /** The result starts a store. One with a suffix has other code. */
 function createCluster(slots?: number) {
   const memory = createHashMemory(slots);
   return (suffix = '', options: Partial<NodeStoreOptions> = {}) =>
-    new DrivenStore({ hashes: new SharedHashes(memory), ...options }, suffix);
+    new DrivenStore({ hashes: onRaft(new SharedHashes(memory)), ...options }, suffix);
 }
 
 const kindsOf = ({ toHost }: DrivenStore) => toHost.splice(0).map(({ kind }) => kind);
@@ -25,6 +25,17 @@ const kindsOf = ({ toHost }: DrivenStore) => toHost.splice(0).map(({ kind }) => 
 function read(driven: DrivenStore, index = driven.state.appliedIndex) {
   driven.store.receiveFromNode({ kind: 'reads', index, batch: { id: 1, requests: [READ_TEXT] } });
   return kindsOf(driven);
+}
+
+function receiveSnapshot(follower: DrivenStore, leader: DrivenStore) {
+  const captured = leader.state.capture();
+  const write = {
+    snapshot: captured.description,
+    offset: 0,
+    bytes: Buffer.concat([...captured.serialize()]),
+    done: true,
+  };
+  follower.store.receiveFromNode({ kind: 'snapshotWrite', write });
 }
 
 function resend(driven: DrivenStore, letter: string) {
@@ -46,12 +57,35 @@ test('the acknowledged run is right against any majority, and only local reads r
   assert.equal(read(leader), ['answers', 'readAnswers']);
 });
 
-test('a follower that is ahead serves reads until the acknowledgement, and none afterwards', () => {
+test("a follower that is ahead holds a linearizable read until it has its leader's hashes", () => {
+  for (const suffix of ['', '!']) {
+    const start = createCluster();
+    const follower = start(suffix).commit('+a', FOLLOWED);
+    assert.equal(read(follower), []);
+    follower.store.receiveFromClient({ kind: 'query', batch: { id: 2, requests: [READ_TEXT] } }, null);
+    assert.equal(kindsOf(follower), ['readAnswers'], 'a local read');
+    start().commit('+a');
+    // Later entries do not delay the read.
+    follower.commit('b', FOLLOWED);
+    assert.equal(kindsOf(follower), suffix === '' ? ['readAnswers'] : ['divergence', 'readsRefused']);
+  }
+});
+
+test("a held read leaves within a millisecond of its leader's hashes", () => {
   const start = createCluster();
-  const follower = start('!').commit('+a', FOLLOWED);
-  assert.equal(read(follower), ['readAnswers']);
+  const follower = start().commit('+a', FOLLOWED);
+  read(follower);
+  follower.shell.wait(5);
   start().commit('+a');
-  assert.equal(read(follower), ['divergence', 'readsRefused']);
+  follower.shell.wait(1);
+  assert.equal(kindsOf(follower), ['readAnswers']);
+});
+
+test('a held read is refused if a snapshot replaces its state', () => {
+  const follower = createCluster()('!').commit('+a', FOLLOWED);
+  read(follower);
+  receiveSnapshot(follower, createCluster()().commit('+ab'));
+  assert.equal(kindsOf(follower), ['readsRefused']);
 });
 
 test('a read that waits for the differing entry is refused', () => {
@@ -105,7 +139,7 @@ test('a hash that is no longer kept counts as equal, and a late leader overwrite
   start().commit('+abcdefg');
   const late = start('!').commit('+abc');
   assert.is(late.store.resultDifference(), null);
-  assert.equal(late.commit('d', FOLLOWED).store.resultDifference(), { index: 5, command: 'add' });
+  assert.equal(late.commit('d', FOLLOWED).store.resultDifference(), { kind: 'entry', index: 5, command: 'add' });
   assert.is(start().commit('+abcdefg', FOLLOWED).store.resultDifference(), null);
 });
 
@@ -159,21 +193,15 @@ test('a diverged store sends its earlier snapshot, unless its whole state was fo
   };
   const start = createCluster();
   const marked = start().commit('+a');
-  marked.store.markDiverged({ index: 2, command: null, path: 'state.text' });
+  marked.store.markDiverged({ kind: 'state', index: 2, command: null, path: 'state.text' });
   assert.equal([chunksOf(start('!').commit('+a', FOLLOWED)), chunksOf(marked)], [1, 0]);
 });
 
 test("a sound leader's snapshot ends a divergence", () => {
   const start = createCluster();
-  const captured = start().commit('+ab').state.capture();
+  const leader = start().commit('+ab');
   const follower = start('!').commit('+a', FOLLOWED);
-  const write = {
-    snapshot: captured.description,
-    offset: 0,
-    bytes: Buffer.concat([...captured.serialize()]),
-    done: true,
-  };
-  follower.store.receiveFromNode({ kind: 'snapshotWrite', write });
+  receiveSnapshot(follower, leader);
   assert.equal(follower.toHost.splice(0).at(-1), { kind: 'divergence', difference: null });
   assert.equal(read(follower), ['readAnswers']);
 });

@@ -5,6 +5,10 @@ import { createReplicatedState, type ReplicatedState } from '../../../src/consen
 import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.ts';
 import { createVolatileSnapshots } from '../../../src/consensus/storage/volatile-snapshots.ts';
 import { NodeStore, PULL_WINDOW_BYTES, type NodeStoreOptions } from '../../../src/consensus/node/node-store.ts';
+import type { OpenHashes } from '../../../src/consensus/node/acknowledged-hashes.ts';
+import { RaftHashes } from '../../../src/consensus/node/raft-hashes.ts';
+import { createHashMemory, SharedHashes } from '../../../src/consensus/node/shared-hashes.ts';
+import { SharedLogHashes } from '../../../src/consensus/node/shared-log-hashes.ts';
 import type { StoreToHost } from '../../../src/consensus/ports/messages.ts';
 import { decodeValue, encodeCall } from '../../../src/definitions/format.ts';
 import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
@@ -33,6 +37,12 @@ export function entriesOf(letters: string, session = 1, format?: 2): Uint8Array[
 }
 
 export const textOf = (state: ReplicatedState): unknown => decodeValue(state.query(READ_TEXT) as string);
+
+export const onRaft =
+  (shared = new SharedHashes(createHashMemory())): OpenHashes =>
+  (store) =>
+    new RaftHashes(store, shared);
+export const onEtcd: OpenHashes = (store) => new SharedLogHashes(store);
 
 export class DrivenStore {
   readonly shell = new TimedShell();
@@ -78,6 +88,11 @@ export class DrivenStore {
   /** All messages of one kind that the engine has got. */
   toEngine<Kind extends TimedShell['posted'][number]['kind']>(kind: Kind) {
     return this.shell.posted.filter((each): each is Extract<typeof each, { kind: Kind }> => each.kind === kind);
+  }
+
+  /** On etcd: what other processes get once the engine has published this store's hashes. */
+  get published() {
+    return { kind: 'resultHashes', hashes: this.toEngine('ownHashes').flatMap(({ hashes }) => hashes) } as const;
   }
 
   /** Lets an hour pass, and returns the indexes of all snapshots. */

@@ -7,8 +7,10 @@ import { sealEnvelope } from '../../../src/consensus/state-machine/envelope.ts';
 import type { DefinedMachine } from '../../../src/consensus/state-machine/state-machine.ts';
 import { decodeHashes, encodeHashes, hashesKey, migrationKey } from '../../../src/etcd/log/layout.ts';
 import { hashEntries } from '../../../src/consensus/node/hashed-entries.ts';
+import { PublishedHashes } from '../../../src/consensus/node/published-hashes.ts';
 import { ResultCheck } from '../../../src/consensus/node/result-check.ts';
 import { StoreChecks } from '../../../src/consensus/node/store-checks.ts';
+import { onEtcd } from './driven-store.ts';
 import { TimedShell } from './timed-shell.ts';
 
 const test = suite('results in a shared log');
@@ -31,20 +33,20 @@ function run(
   const check = new StoreChecks(shell, {
     definition,
     appliedIndex: () => appliedIndex,
-    hashes: 'sharedLog',
+    hashes: onEtcd,
     resultFile: undefined,
     setDivergence: () => undefined,
-    onPublishing: () => undefined,
-    onCompared: undefined,
+    postHost: () => undefined,
   });
   const envelope = { session, sequence: 1, lowestUnanswered: 1, fingerprint: 0 };
   const payloads = packPayloads(results.map((_, place) => sealEnvelope(envelope, Buffer.from(`command ${place + 1}`))));
   const applied = results.map((result, place) => ({ session, sequence: 1, index: place + 1, result }));
-  check.acknowledged(hashes?.before ?? []);
+  check.receive({ kind: 'resultHashes', hashes: hashes?.before ?? [] });
   appliedIndex = results.length;
   check.applied([{ firstIndex: 1, term: 1, ...payloads }], applied, hashes === undefined, 0);
-  check.acknowledged(hashes?.after ?? []);
-  const published = shell.posted.flatMap((each) => (each.kind === 'resultHashes' ? each.hashes : []));
+  check.receive({ kind: 'resultHashes', hashes: hashes?.after ?? [] });
+  check.publish();
+  const published = shell.posted.flatMap((each) => (each.kind === 'ownHashes' ? each.hashes : []));
   return { published, difference: check.difference };
 }
 
@@ -52,7 +54,15 @@ test('the first difference is found, whether the hashes or the entries come firs
   const { published } = run(['a', 'b', 'c']);
   for (const hashes of [{ before: published }, { after: published }]) {
     assert.is(run(['a', 'b', 'c'], hashes).difference, null);
-    assert.equal(run(['a', 'x', 'y'], hashes).difference, { index: 2, command: 'command 2' });
+    assert.equal(run(['a', 'x', 'y'], hashes).difference, { kind: 'entry', index: 2, command: 'command 2' });
+  }
+});
+
+test('of two hashes of an entry, the first counts', () => {
+  const both = [...run(['a']).published, ...run(['b']).published];
+  for (const when of ['before', 'after']) {
+    assert.is(run(['a'], { [when]: both }).difference, null);
+    assert.is(run(['b'], { [when]: both }).difference?.index, 1);
   }
 });
 
@@ -74,7 +84,11 @@ test("a migration is compared with the upgrader's, unless that has published non
   const { published } = run(['a', '2'], undefined, { index: 2, hash: 7 });
   for (const hashes of [{ before: published }, { after: published }]) {
     assert.is(run(['a', '2'], hashes, { index: 2, hash: 7 }).difference, null);
-    assert.equal(run(['a', '2'], hashes, { index: 2, hash: 8 }).difference, { index: 2, command: 'migrate' });
+    assert.equal(run(['a', '2'], hashes, { index: 2, hash: 8 }).difference, {
+      kind: 'entry',
+      index: 2,
+      command: 'migrate',
+    });
   }
   assert.is(run(['a', '2'], { before: run(['a', '2']).published }, { index: 2, hash: 8 }).difference, null);
 });
@@ -94,23 +108,23 @@ function applyBytes(count: number): ResultCheck {
     index: place + 1,
     result: 'a',
   }));
-  check.applied([], hashEntries([], results, undefined));
+  check.applied([], hashEntries([], results, undefined), () => null);
   return check;
 }
 
 test('a state awaits the hashes of its own results only, and an overdue one is still compared', () => {
   const check = applyBytes(3);
-  check.acknowledged(run(['a']).published, 3);
-  assert.is(check.awaitedIndex, 2);
+  new PublishedHashes(check).add(run(['a']).published, 3);
+  assert.is(check.comparedIndex, 1);
   check.stopAwaiting(2);
-  assert.is(check.awaitedIndex, 3);
-  check.acknowledged([[2, 0]], 3);
-  assert.equal(check.difference, { index: 2, command: null });
+  assert.is(check.comparedIndex, 2);
+  check.compareAt(2, 0);
+  assert.equal(check.difference, { kind: 'entry', index: 2, command: null });
 });
 
 test('only the newest entries of a writer without hashes are kept', () => {
   const check = applyBytes(2 ** 17 + 1);
-  assert.equal([check.awaitedIndex, check.isConfirmed], [2 ** 16 + 2, false]);
+  assert.equal([check.comparedIndex, check.isConfirmed], [2 ** 16 + 1, false]);
 });
 
 test.run();

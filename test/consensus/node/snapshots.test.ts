@@ -4,13 +4,13 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packPayloads } from '../../../src/consensus/raft/entries.ts';
 import type { Result } from '../../../src/consensus/state-machine/envelope.ts';
-import { hashResult } from '../../../src/consensus/state-machine/result-hash.ts';
 import { openFileSnapshots } from '../../../src/consensus/storage/file-snapshots.ts';
 import { createVolatileSnapshots } from '../../../src/consensus/storage/volatile-snapshots.ts';
 import { NodeStore, PULL_WINDOW_BYTES, type NodeStoreOptions } from '../../../src/consensus/node/node-store.ts';
 import { identity } from '../storage/support/logs.ts';
 import { createMemoryDisk, type MemoryDisk } from '../storage/support/memory-disk.ts';
 import { eventually } from '../../support/deadline.ts';
+import { onEtcd } from './driven-store.ts';
 import { TimedShell } from './timed-shell.ts';
 
 const test = suite('snapshots of a store');
@@ -311,55 +311,25 @@ test("a caller's snapshot that fails rejects its call, and the store goes on", a
   assert.is(await take(), 1);
 });
 
-test('a replay whose results are compared gets no snapshot before its end', () => {
-  const bench = new Bench({ ...SHARED, snapshotEntries: 1, hashes: 'sharedLog' });
-  bench.replayEnd = 2;
-  bench.apply({ answer: false });
-  assert.equal(bench.capturedAt, []);
-  bench.apply({ answer: false });
-  assert.equal(bench.capturedAt, [0]);
-});
-
-test('a state machine with bytes gets snapshots during its replay too', () => {
-  const bench = new Bench({ ...SHARED, machine: {} as never, snapshotEntries: 1, hashes: 'sharedLog' });
-  bench.replayEnd = 2;
-  bench.apply({ answer: false });
-  assert.equal(bench.capturedAt, [0]);
+test('a replay whose results are compared gets no snapshot before its end, also with the byte interface', () => {
+  for (const machine of [{}, { machine: {} as never }]) {
+    const bench = new Bench({ ...SHARED, ...machine, snapshotEntries: 1, hashes: onEtcd });
+    bench.replayEnd = 2;
+    bench.apply({ answer: false });
+    assert.equal(bench.capturedAt, []);
+    bench.apply({ answer: false });
+    assert.equal(bench.capturedAt, [0]);
+  }
 });
 
 test('the first write after a compared replay is saved', () => {
-  const bench = new Bench({ ...SHARED, hashes: 'sharedLog' });
+  const bench = new Bench({ ...SHARED, hashes: onEtcd });
   bench.replayEnd = Infinity;
   bench.apply({ answer: false });
   bench.replayEnd = 1;
   bench.apply();
   bench.shell.wait(1_000);
   assert.equal(bench.submitted, [2]);
-});
-
-test("a snapshot leaves only after the hash of another process's result, or a second without it", () => {
-  const kindsAfter = (then: (bench: Bench) => void): string[] => {
-    const bench = new Bench({ ...SHARED, snapshotEntries: 1, hashes: 'sharedLog' });
-    bench.results = [{ session: 's', sequence: 1, index: 1, result: 'here' }];
-    bench.apply({ answer: false });
-    bench.shell.posted.length = 0;
-    const read = { to: { id: 0, incarnation: '' }, index: 1, offset: 0, length: 1 };
-    bench.store.receiveFromNode({ kind: 'snapshotRead', read });
-    then(bench);
-    return bench.shell.posted.map(({ kind }) => kind);
-  };
-  const acknowledge = (result: string) => (bench: Bench) =>
-    bench.store.receiveFromNode({ kind: 'resultHashes', hashes: [[1, hashResult(result)]] });
-  assert.equal(
-    kindsAfter((bench) => bench.shell.wait(999)),
-    [],
-  );
-  assert.equal(
-    kindsAfter((bench) => bench.shell.wait(1_000)),
-    ['snapshotChunk'],
-  );
-  assert.equal(kindsAfter(acknowledge('here')), ['snapshotChunk']);
-  assert.equal(kindsAfter(acknowledge('there')), ['divergence', 'snapshotChunk']);
 });
 
 test('a caller gets the refusal of its own snapshot, not that of an earlier one', async () => {

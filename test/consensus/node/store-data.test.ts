@@ -2,7 +2,7 @@
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../../src/base/errors/assert.ts';
+import { EntryKind, packPayloads } from '../../../src/consensus/raft/entries.ts';
 import { AgreedIndex } from '../../../src/consensus/state-machine/agreed-index.ts';
 import { hashResult } from '../../../src/consensus/state-machine/result-hash.ts';
 import { diskFailure } from '../../../src/consensus/storage/disk.ts';
@@ -10,18 +10,19 @@ import { ResultFile } from '../../../src/consensus/storage/result-file.ts';
 import { createVolatileSnapshots } from '../../../src/consensus/storage/volatile-snapshots.ts';
 import { hashEntries } from '../../../src/consensus/node/hashed-entries.ts';
 import { createHashMemory, SharedHashes } from '../../../src/consensus/node/shared-hashes.ts';
+import { PublishedHashes } from '../../../src/consensus/node/published-hashes.ts';
 import { ResultCheck } from '../../../src/consensus/node/result-check.ts';
 import type { StoreToHost } from '../../../src/consensus/ports/messages.ts';
 import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.ts';
 import { decodeValue } from '../../../src/definitions/format.ts';
 import { sessionOf } from '../state-machine/replicated-tester.ts';
 import { query, restoredFrom } from '../../definitions/replicas.ts';
-import { defineText, DrivenStore, READ_TEXT, textOf } from './driven-store.ts';
+import { defineText, DrivenStore, onEtcd, onRaft, READ_TEXT, textOf } from './driven-store.ts';
 
 const test = suite('the data of a store');
 
 const batch = { id: 1, requests: [READ_TEXT] };
-const SHARED = { hashes: 'sharedLog', snapshotTarget: { kind: 'sharedLog', jitter: 0 } } as const;
+const SHARED = { hashes: onEtcd, snapshotTarget: { kind: 'sharedLog', jitter: 0 } } as const;
 const FIRST_CHUNK = { to: { id: 2, incarnation: 'a' }, index: 3, offset: 0, length: 1 << 20 };
 
 const readsIn = (messages: readonly StoreToHost[]): unknown[] =>
@@ -176,8 +177,9 @@ test('every field of a result counts in the comparison of a state machine with b
     found: ({ index }) => differences.push(index),
   });
   const results = [1, 2].map((index) => ({ session: 'one', sequence: index, index, result: { message: 'a' } }));
-  check.applied([], hashEntries([], results, undefined));
-  check.acknowledged(
+  const published = new PublishedHashes(check);
+  published.applied([], hashEntries([], results, undefined));
+  published.add(
     ['a', 'b'].map((message, position) => [position + 1, hashResult({ message })]),
     2,
   );
@@ -189,7 +191,7 @@ function startOn(disk: FaultyDisk, suffix = ''): DrivenStore {
   const hashes = new SharedHashes(createHashMemory());
   // As the leader of the start does.
   hashes.complete(REPLAY.replayEnd);
-  return new DrivenStore({ resultFile: new ResultFile(disk, 'data'), hashes }, suffix);
+  return new DrivenStore({ resultFile: new ResultFile(disk, 'data'), hashes: onRaft(hashes) }, suffix);
 }
 const REPLAY = { answer: false, replayEnd: 3 };
 
@@ -214,11 +216,21 @@ test('a start saves its replay only if each command has had an equal hash of its
   assert.equal([savedAfter('+ab'), savedAfter('+a'), savedAfter('+ab', 2)], [[3], [], []]);
 });
 
+test('a retry acknowledges a replayed command that had no hash, so it is recorded and saved', () => {
+  const disk = new FaultyDisk();
+  const retried = startOn(disk).commit('+ab', REPLAY);
+  const replayOtherwise = () => startOn(disk, '!').commit('+ab', REPLAY);
+  assert.not.throws(replayOtherwise);
+  retried.commit('b', { replayEnd: REPLAY.replayEnd });
+  assert.throws(replayOtherwise, /"add" at log index 2 has another result/);
+  assert.equal(retried.snapshotsLater(), [4]);
+});
+
 test('on etcd too, a start saves its replay only if each command has had an equal hash of its writes', () => {
   const isSavedAfter = (acknowledged: string, format?: 2): boolean => {
-    const [hashes] = new DrivenStore(SHARED).commit(acknowledged, { format }).toEngine('resultHashes');
+    const hashes = new DrivenStore(SHARED).commit(acknowledged, { format }).published;
     const restarted = new DrivenStore(SHARED);
-    restarted.store.receiveFromNode(must(hashes, 'the hashes'));
+    restarted.store.receiveFromNode(hashes);
     restarted.commit('+ab', { answer: false, replayEnd: Infinity, format }).store.saveConfirmedReplay();
     return restarted.snapshotsLater().length > 0;
   };
@@ -227,7 +239,7 @@ test('on etcd too, a start saves its replay only if each command has had an equa
 
 test('on etcd, the host learns before each result which hashes it must wait for', () => {
   const driven = new DrivenStore(SHARED).commit('+a').commit('b');
-  const [first, second] = driven.toEngine('resultHashes').map(({ hashes }) => hashes.at(-1)?.[0]);
+  const [first, second] = driven.toEngine('ownHashes').map(({ hashes }) => hashes.at(-1)?.[0]);
   assert.equal(
     driven.toHost.flatMap((each) => (each.kind === 'timesAllowed' ? [] : 'index' in each ? each.index : each.kind)),
     [first, 'answers', second, 'answers'],
@@ -235,25 +247,24 @@ test('on etcd, the host learns before each result which hashes it must wait for'
 });
 
 test('a store that has diverged tells its host, and sends no later result or hash', () => {
-  const [hashes] = new DrivenStore(SHARED).commit('+a').toEngine('resultHashes');
+  const hashes = new DrivenStore(SHARED).commit('+a').published;
   const driven = new DrivenStore(SHARED, '!').commit('+a', { answer: false });
-  driven.store.receiveFromNode(must(hashes, 'the hashes'));
+  driven.store.receiveFromNode(hashes);
   driven.commit('b');
   assert.equal(
-    [driven.toHost.map(({ kind }) => kind), driven.toEngine('resultHashes')],
+    [driven.toHost.map(({ kind }) => kind), driven.toEngine('ownHashes')],
     [['timesAllowed', 'divergence'], []],
   );
 });
 
 for (const isEarly of [true, false]) {
   test(`a state that differs from hashes which come ${isEarly ? 'early' : 'late'} is shared only once accepted`, async () => {
-    const [hashes] = new DrivenStore(SHARED).commit('+ab').toEngine('resultHashes');
-    assert.ok(hashes);
+    const hashes = new DrivenStore(SHARED).commit('+ab').published;
     const driven = new DrivenStore(SHARED, '!');
     if (isEarly) driven.store.receiveFromNode(hashes);
     driven.commit('+ab', { answer: false });
     if (!isEarly) driven.store.receiveFromNode(hashes);
-    assert.equal(driven.store.resultDifference(), { index: 2, command: 'add' });
+    assert.equal(driven.store.resultDifference(), { kind: 'entry', index: 2, command: 'add' });
     driven.snapshotsLater();
     await driven.store.snapshots.saveWrites();
     await rejects(driven.store.snapshots.take());
@@ -276,19 +287,48 @@ test('the rules are in force unless a controller has some to activate', () => {
   assert.equal([areInForce(null, null), areInForce({}, null), areInForce({}, 17)], [true, true, false]);
 });
 
-test("a snapshot of another process's writes leaves only when their hashes have come, or are overdue", () => {
-  const [hashes] = new DrivenStore(SHARED).commit('+ab').toEngine('resultHashes');
-  for (const arriving of [hashes, undefined]) {
-    const driven = new DrivenStore({ ...SHARED, snapshotEntries: 1 });
-    driven.shell.wait(5_000);
-    driven.commit('+ab', { answer: false });
+test("an upload publishes the hashes of another process's writes, and leaves only once they are settled", () => {
+  const hashes = new DrivenStore(SHARED).commit('+ab').published;
+  const arrivals = [
+    [hashes, 1],
+    [{ kind: 'hashesSettled', index: 3 }, 1],
+    [{ kind: 'hashesSettled', index: 2 }, 0],
+    [{ kind: 'hashDiffers', index: 3 }, 0],
+    [new DrivenStore(SHARED, '!').commit('+ab').published, 0],
+  ] as const;
+  for (const [arriving, chunks] of arrivals) {
+    const driven = new DrivenStore({ ...SHARED, snapshotEntries: 1 }).commit('+ab', { answer: false });
+    assert.equal(driven.toEngine('ownHashes'), [], 'nothing waits yet');
     driven.store.receiveFromNode({ kind: 'snapshotRead', read: FIRST_CHUNK });
-    driven.shell.wait(900);
-    assert.equal(driven.toEngine('snapshotChunk'), []);
-    if (arriving === undefined) driven.shell.wait(200);
-    else driven.store.receiveFromNode(arriving);
-    assert.is(driven.toEngine('snapshotChunk').length, 1);
+    driven.shell.wait(60_000);
+    assert.equal([driven.published, driven.toEngine('snapshotChunk')], [hashes, []]);
+    driven.store.receiveFromNode(arriving);
+    assert.is(driven.toEngine('snapshotChunk').length, chunks);
   }
+});
+
+test('on etcd, only a linearizable read of uncompared entries waits in the host', () => {
+  const driven = new DrivenStore(SHARED).commit('+a', { answer: false });
+  const kindOfRead = (): string | undefined => {
+    driven.store.receiveFromNode({ kind: 'reads', index: 2, batch });
+    return driven.toHost.at(-1)?.kind;
+  };
+  driven.store.receiveFromClient({ kind: 'query', batch }, null);
+  assert.equal([driven.toHost.at(-1)?.kind, driven.toEngine('ownHashes')], ['readAnswers', []]);
+  assert.equal([kindOfRead(), kindOfRead()], ['uncomparedReads', 'uncomparedReads']);
+  driven.store.receiveFromNode({ kind: 'hashesSettled', index: 2 });
+  assert.is(kindOfRead(), 'readAnswers');
+  assert.equal(
+    driven.toEngine('ownHashes').map(({ isForReads }) => isForReads),
+    [true],
+  );
+});
+
+test("on etcd, a controller's first entry publishes nothing, since no response waits", () => {
+  const driven = new DrivenStore(SHARED).commit('+a', { answer: false });
+  const runs = [{ firstIndex: 3, term: 1, ...packPayloads([Uint8Array.of(EntryKind.noOp)]) }];
+  driven.store.receiveFromNode({ kind: 'committed', runs, answer: true, replayEnd: 2 });
+  assert.equal(driven.toEngine('ownHashes'), []);
 });
 
 test.run();

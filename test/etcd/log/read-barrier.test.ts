@@ -13,8 +13,6 @@ class Reader {
   readonly #open: number[] = [];
   readonly barrier = new ReadBarrier({
     outbox: this.outbox,
-    listHashReads: () => [],
-    readHashes: () => undefined,
     confirmed: (batches, { index }) => this.outcomes.push(...batches.map(({ batch }) => `${batch.id} at ${index}`)),
     failed: ({ kind }) => this.outcomes.push(kind),
   });

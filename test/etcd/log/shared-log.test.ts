@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packTexts, unpackTexts } from '../../simulation/detectors/etcd/store-double.ts';
-import { Prefix, type DrivenLog } from './driven-logs.ts';
+import { Prefix } from './driven-logs.ts';
 
 const test = suite('a shared log');
 const PAUSE_MS = 1_500;
@@ -111,78 +111,6 @@ test('a deposed controller that does not know it yet runs no read as the control
   controller.read(1, true);
   controller.tick();
   assert.equal(controller.toStore('reads'), []);
-});
-
-for (const [name, disturb] of Object.entries<(log: DrivenLog, prefix: Prefix) => unknown>({
-  'is idle': () => undefined,
-  'loses its request': (log) => (log.failure = { kind: 'unavailable', isPerformed: false }),
-  'is refused at first': (log) => (log.failure = { kind: 'refused', isPerformed: false }),
-  'ends at once'(log) {
-    log.step({ kind: 'resign' });
-    log.end = 'closed';
-  },
-  'loses the race for the append that carries them'(log, prefix) {
-    log.isPaused = true;
-    prefix.start(BANK).write(['c']);
-    prefix.wait();
-    log.write(['d']);
-    log.isPaused = false;
-  },
-})) {
-  test(`the hashes of a process that ${name} reach running and later processes`, () => {
-    const { prefix, controller, other } = start(BANK);
-    other.write(['a', 'b']);
-    prefix.wait();
-    const hashes = [
-      [3, 99, 'migration'],
-      [2, 22],
-      [3, -33],
-    ] as const;
-    other.fromStore({ kind: 'resultHashes', hashes });
-    disturb(other, prefix);
-    prefix.wait(PAUSE_MS);
-    for (const log of [controller, prefix.start(BANK)]) {
-      const received = log.toStore('resultHashes').flatMap((message) => message.hashes);
-      assert.equal(new Set(received.map(String)), new Set(hashes.map(String)));
-    }
-  });
-}
-
-for (const hasEntry of [true, false]) {
-  test(`a read brings the acknowledged hashes that the watch has not, ${hasEntry ? 'with' : 'without'} their entry`, () => {
-    const { prefix, controller: reader, other } = start(BANK);
-    const third = prefix.start(BANK);
-    reader.isWatchLate = !hasEntry;
-    other.write(['a']);
-    prefix.wait();
-    // The hash of a later entry says nothing of this one.
-    third.write(['b']);
-    prefix.wait();
-    third.fromStore({ kind: 'resultHashes', hashes: [[3, 33]] });
-    prefix.wait();
-    reader.isWatchLate = true;
-    other.fromStore({ kind: 'resultHashes', hashes: [[2, 22]] });
-    prefix.wait(60);
-    for (const id of [1, 2]) {
-      reader.read(id, false);
-      prefix.wait(1);
-    }
-    const received = reader.toStore('resultHashes').flatMap(({ hashes }) => hashes.map(String));
-    assert.ok(reader.kindsToStore.indexOf('reads') > reader.kindsToStore.indexOf('resultHashes'));
-    assert.equal(received, hasEntry ? ['3,33', '2,22'] : ['2,22', '3,33', '2,22', '3,33']);
-  });
-}
-
-test('results are released once etcd has their hashes, or takes no writes', () => {
-  for (const kind of [null, 'unavailable', 'noSpace'] as const) {
-    const { prefix, other } = start(BANK);
-    other.write(['a']);
-    prefix.wait();
-    other.failure = kind && { kind, isPerformed: false };
-    other.fromStore({ kind: 'resultHashes', hashes: [[2, 22]] });
-    prefix.wait(1);
-    assert.equal(other.toHost('hashesPublished'), [{ kind: 'hashesPublished', index: 2 }], String(kind));
-  }
 });
 
 test('a process that cannot read the log says why, confirms no read, and joins once it can', () => {

@@ -3,12 +3,11 @@ import { throws } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { hostUserMachine } from '../../../src/consensus/state-machine/user-machine.ts';
-import { createHashMemory, SharedHashes } from '../../../src/consensus/node/shared-hashes.ts';
 import { ResultFile } from '../../../src/consensus/storage/result-file.ts';
 import type { ClusterError } from '../../../src/base/errors/errors.ts';
 import { createStandIn, readState, type ReplayOptions } from '../../../src/offline/stored-state.ts';
 import { createListMachine } from '../../consensus/state-machine/replicated-tester.ts';
-import { DrivenStore, textOf } from '../../consensus/node/driven-store.ts';
+import { DrivenStore, onRaft, textOf } from '../../consensus/node/driven-store.ts';
 import { folderOf, ownMachine, type DataFolder } from './data-folder.ts';
 
 const test = suite('stored state');
@@ -86,7 +85,7 @@ test('only the voters of the latest configuration count towards a majority', () 
 test('the first result that differs from the acknowledged one is refused', () => {
   const folder = folderOf(['+ab']);
   const resultFile = new ResultFile(folder.disk, '/data');
-  new DrivenStore({ resultFile, hashes: new SharedHashes(createHashMemory()) }).commit('+ab');
+  new DrivenStore({ resultFile, hashes: onRaft() }).commit('+ab');
   resultFile.close();
   assert.equal(read(folder), ['ab']);
   throws(() => read(folder, { own: ownMachine('!') }), { message: /"add" at log index 2 / });

@@ -97,6 +97,10 @@ export async function search({
       const { saveSnapshots } = await import('./etcd-snapshots.ts');
       return searchSeeds((seed) => saveSnapshots(seed).then(() => undefined), seeds);
     }
+    case 'etcd divergence': {
+      const { compareProcesses } = await import('./etcd-divergence.ts');
+      return searchSeeds((seed) => compareProcesses(seed).then(() => undefined), seeds);
+    }
     case 'etcd log': {
       const { shareLog } = await import('./etcd-log.ts');
       return searchSeeds((seed) => void shareLog(seed), seeds);

@@ -1,5 +1,11 @@
-/** One simulated process with the shipped log and the shipped store, whose state is a digest of its entries. */
+/** One simulated process with the shipped log, store and holding of results. Its state is a digest of its entries. */
+import type { PendingCalls } from '../../../../src/consensus/client/router-extension.ts';
 import type { EngineToStore } from '../../../../src/consensus/engine.ts';
+import { SharedLogHashes } from '../../../../src/consensus/node/shared-log-hashes.ts';
+import type { NodeToHost, StoreToHost } from '../../../../src/consensus/ports/messages.ts';
+import type { ResultDifference } from '../../../../src/consensus/state-machine/result-difference.ts';
+import { SharedLogClient } from '../../../../src/etcd/shared-log-client.ts';
+import type { Txn } from '../../../../src/etcd/log/kv.ts';
 import { lastIndexOf, type EntryRun } from '../../../../src/consensus/raft/entries.ts';
 import type { Result } from '../../../../src/consensus/state-machine/envelope.ts';
 import { createVolatileSnapshots } from '../../../../src/consensus/storage/volatile-snapshots.ts';
@@ -20,6 +26,14 @@ import { Lane, type VirtualTime } from './virtual-time.ts';
 /** So that a snapshot has several chunks. */
 const CHUNK_BYTES = 24;
 const PORT_DELAY_MS = 2;
+/** Stands for a command that repeats a request id: it changes nothing, and its result comes from earlier entries. */
+const RETRY = 'retry';
+
+/** The hash of a result covers its `name`, and not its `fields`. */
+interface Outcome {
+  readonly name: string;
+  readonly fields: { readonly text: string; readonly state: string };
+}
 
 export interface ReplicaOptions {
   readonly writer: string;
@@ -28,9 +42,13 @@ export interface ReplicaOptions {
   readonly faults: NetworkFaults;
   readonly snapshotEntries: number;
   readonly trailingEntries: number;
-  /** Without it no hash arrives, as beside a release that publishes none. */
   readonly checksResults?: boolean;
-  readonly acknowledged: (text: string, index: number) => void;
+  /** Computes the state after a command. Processes whose `variant` differs there get different hashes. */
+  readonly run?: (state: string, index: number) => { readonly state: string; readonly variant: number };
+  readonly acknowledged: (text: string, index: number, state: string) => void;
+  readonly read?: (state: string) => void;
+  readonly diverged?: (difference: ResultDifference) => void;
+  readonly requested?: (txn: Txn) => void;
   readonly ended: (error: ErrorValue) => void;
 }
 
@@ -39,19 +57,24 @@ export class ReplicaProcess {
   readonly log: EtcdLog;
   state = '';
   isGone = false;
+  isDiverged = false;
   readonly #options: ReplicaOptions;
   readonly #store: NodeStore;
+  readonly #client = new SharedLogClient();
   readonly #toStore: Lane;
+  readonly #logToHost: Lane;
   readonly #timers = new Map<string, () => void>();
   readonly #applied = { appliedIndex: 0, appliedTerm: 0 };
   #admission: number | null = null;
-  #writes = 0;
+  #calls = 0;
 
   constructor(options: ReplicaOptions) {
-    const { time, writer, trailingEntries, snapshotEntries, acknowledged, checksResults = false } = options;
+    const { time, writer, trailingEntries, snapshotEntries, checksResults = false } = options;
     const random = (): number => drawFraction(time.random);
     this.#options = options;
     this.#toStore = new Lane(time, () => PORT_DELAY_MS);
+    this.#logToHost = new Lane(time, () => PORT_DELAY_MS);
+    const storeToHost = new Lane(time, () => PORT_DELAY_MS);
     this.connection = new Connection({ ...options, deliver: (input) => this.#step(input) });
     this.log = new EtcdLog(
       { writer, prefix: '/', controllerTimeoutMs: 1_000, trailingEntries, checksResults, startsFromSnapshot: true },
@@ -66,7 +89,7 @@ export class ReplicaProcess {
       commandIn: () => null,
     };
     this.#store = new NodeStore(this.#createShell(), {
-      machine: { definition } as never,
+      machine: { definition, query: () => this.state } as never,
       controller: null,
       pendingRules: () => null,
       publish: () => null,
@@ -77,11 +100,8 @@ export class ReplicaProcess {
       snapshotEntries,
       callTimeoutMs: Infinity,
       pullWindowBytes: PULL_WINDOW_BYTES,
-      postHost(message) {
-        if (message.kind !== 'answers') return;
-        for (const { results, firstIndex } of message.runs) acknowledged(String(results[0]), firstIndex);
-      },
-      hashes: 'sharedLog',
+      postHost: (message) => storeToHost.send(() => this.#receiveInHost(message)),
+      hashes: checksResults ? (store) => new SharedLogHashes(store) : undefined,
       isTracing: false,
     });
   }
@@ -91,9 +111,22 @@ export class ReplicaProcess {
   }
 
   write(): void {
-    if (this.#admission === null) return;
-    const payloads = packTexts([`${this.#options.writer}/${(this.#writes += 1)}`]);
-    this.#step({ kind: 'host', message: { kind: 'propose', admission: this.#admission, payloads } });
+    this.#propose(`${this.#options.writer}/${(this.#calls += 1)}`);
+  }
+
+  retry(): void {
+    this.#propose(RETRY);
+  }
+
+  /** A linearizable read of the state. */
+  read(): void {
+    const batch = { id: (this.#calls += 1), requests: [new Uint8Array()] };
+    if (!this.isDiverged) this.#step({ kind: 'host', message: { kind: 'read', batch, toController: false } });
+  }
+
+  /** Until then, the store's thread is busy with a slow query. */
+  stallStore(untilMs: number): void {
+    this.#toStore.stallUntil(untilMs);
   }
 
   takeSnapshot(): void {
@@ -107,6 +140,7 @@ export class ReplicaProcess {
 
   /** Saves a last snapshot for at most this long, as `close()` does. */
   close(forMs: number): void {
+    this.#store.saveConfirmedReplay();
     this.#store.snapshots.saveWrites().catch(() => undefined);
     this.#options.time.after(forMs, () => {
       this.#step({ kind: 'resign' });
@@ -120,14 +154,51 @@ export class ReplicaProcess {
     this.connection.unwatch();
   }
 
+  #propose(text: string): void {
+    if (this.#admission === null || this.isDiverged) return;
+    const payloads = packTexts([text]);
+    this.#step({ kind: 'host', message: { kind: 'propose', admission: this.#admission, payloads } });
+  }
+
+  #receiveInHost(message: NodeToHost | StoreToHost): void {
+    if (this.isGone) return;
+    if (message.kind === 'divergence') {
+      this.isDiverged = message.difference !== null;
+      if (message.difference !== null) this.#options.diverged?.(message.difference);
+    }
+    if (message.kind === 'readAnswers') this.#pendingCalls.readsAnswered(message);
+    else this.#client.received(message as never, this.#pendingCalls);
+  }
+
+  readonly #pendingCalls: PendingCalls = {
+    writes: {
+      answered: (runs) => {
+        for (const { results, firstIndex } of runs) {
+          const { text, state } = (results[0] as Outcome).fields;
+          this.#options.acknowledged(text, firstIndex, state);
+        }
+      },
+      refused: () => undefined,
+    },
+    readsAnswered: (results) => 'values' in results && this.#options.read?.(String(results.values[0])),
+    readsRefused: () => undefined,
+  };
+
+  #applyEntry(text: string, index: number): Result[] {
+    const isCommand = text !== '' && text !== RETRY;
+    const { run } = this.#options;
+    const unchanged = { state: run === undefined ? nextState(this.state, text) : this.state, variant: 0 };
+    const { state, variant } = (isCommand ? run?.(this.state, index) : undefined) ?? unchanged;
+    const result: Outcome = { name: `${text} ${variant}`, fields: { text, state } };
+    this.state = state;
+    return text === '' ? [] : [{ session: `${index}`, sequence: 1, index: isCommand ? index : 0, result }];
+  }
+
   #createState(): NodeStoreOptions['state'] {
     const applied = this.#applied;
     const applyRun = (run: EntryRun): Result[] => {
       Object.assign(applied, { appliedIndex: lastIndexOf(run), appliedTerm: run.term });
-      return unpackTexts(run).flatMap((text, place) => {
-        this.state = nextState(this.state, text);
-        return text === '' ? [] : [{ session: text, sequence: 1, index: run.firstIndex + place, result: text }];
-      });
+      return unpackTexts(run).flatMap((text, place) => this.#applyEntry(text, run.firstIndex + place));
     };
     return Object.assign(applied, {
       applyRuns: (runs: readonly EntryRun[]) => runs.flatMap(applyRun),
@@ -172,12 +243,15 @@ export class ReplicaProcess {
   }
 
   #perform(effect: EtcdLogEffect): void {
-    if (effect.kind === 'request') this.connection.request(effect.id, effect.txn);
-    else if (effect.kind === 'watch') this.connection.watch(effect.id, effect.fromRevision);
+    if (effect.kind === 'request') {
+      this.#options.requested?.(effect.txn);
+      this.connection.request(effect.id, effect.txn);
+    } else if (effect.kind === 'watch') this.connection.watch(effect.id, effect.fromRevision);
     else if (effect.kind === 'unwatch') this.connection.unwatch();
     else if (effect.kind === 'toStore') this.#toStore.send(() => this.#deliver(effect.message));
     else if (effect.kind === 'toHost' && effect.message.kind === 'leadership')
       this.#admission = effect.message.leadership.admission;
+    else if (effect.kind === 'toHost') this.#logToHost.send(() => this.#receiveInHost(effect.message));
     else if (effect.kind === 'end') {
       this.kill();
       this.#options.ended(effect.error);

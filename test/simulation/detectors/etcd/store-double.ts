@@ -75,6 +75,8 @@ export class StoreDouble {
         this.#learn(message.leadership);
         return;
       case 'resultHashes':
+      case 'hashesSettled':
+      case 'hashDiffers':
       case 'snapshotFailed':
       case 'stateAccepted':
         return;
