@@ -113,10 +113,10 @@ function linesOf(
   { read }: Figure,
   nameOf: (row: Measurement) => string,
 ): Line[] {
-  const lines = new Map<string, Line['points']>();
+  const lines = new Map<string, Line['points'][number][]>();
   const add = (name: string, x: number, side: Throughput): void => {
     const point = { x, y: read(side), isHollow: side.isLevel === false || side.schedule?.isReached === false };
-    if (point.y > 0) lines.set(name, [...(lines.get(name) ?? []), point]);
+    if (point.y > 0) lines.getOrInsert(name, []).push(point);
   };
   for (const [x, value] of valuesOf(rows, dimension).entries())
     for (const row of rows.filter((each) => each[dimension.field] === value))

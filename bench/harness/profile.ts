@@ -63,8 +63,7 @@ export class Profiler {
 
   #add(actor: string, { nodes, samples = [], timeDeltas = [] }: Protocol.Profile): void {
     const names = new Map(nodes.map(({ id, callFrame }) => [id, nameOf(callFrame)]));
-    const byName = this.#selfMs.get(actor) ?? new Map<string, number>();
-    this.#selfMs.set(actor, byName);
+    const byName = this.#selfMs.getOrInsertComputed(actor, () => new Map<string, number>());
     for (const [sample, node] of samples.entries()) {
       const name = names.get(node) ?? '(idle)';
       if (name !== '(idle)') byName.set(name, (byName.get(name) ?? 0) + (timeDeltas[sample] ?? 0) / 1_000);

@@ -163,12 +163,12 @@ export function figureOf(measurement: Measurement): Answer & { readonly repeats:
 
 /** An SVG of p50 and p99 against the offered rate. Null if no measurement has a fixed rate and a latency. */
 export function drawLatencyChart({ measurements }: BenchmarkResult): string | null {
-  const series = new Map<string, Line['points']>();
+  const series = new Map<string, Line['points'][number][]>();
   const add = (name: string, x: number, { latency, schedule }: Throughput): void => {
     if (latency === null) return;
     for (const [percentile, us] of Object.entries({ p50: latency.p50Us, p99: latency.p99Us })) {
       const key = `${percentile} of ${oneLine(name)}`;
-      series.set(key, [...(series.get(key) ?? []), { x, y: us / 1000, isHollow: schedule?.isReached === false }]);
+      series.getOrInsert(key, []).push({ x, y: us / 1000, isHollow: schedule?.isReached === false });
     }
   };
   for (const { rate, ...each } of measurements) {

@@ -19,9 +19,9 @@ const filledStores = new WeakMap<MetadataStore, Promise<LeaderChanges>>();
 
 /** Creates what all loads on a store share: six brokers, and 10,000 partitions. */
 function fill(store: MetadataStore): Promise<LeaderChanges> {
-  const filled = filledStores.get(store) ?? registerBrokers(store).then(() => leaderChanges(store, 'topic', SIZE));
-  filledStores.set(store, filled);
-  return filled;
+  return filledStores.getOrInsertComputed(store, () =>
+    registerBrokers(store).then(() => leaderChanges(store, 'topic', SIZE)),
+  );
 }
 
 /** Visits all partitions in turn. `isOddVisit` alternates for each, so that every write changes something. */

@@ -42,9 +42,7 @@ async function readLeaders(connection: Connection): Promise<Leaders> {
   const { topics } = await connection.mustAnswer<Described>(metadata, 5, { topics: [{ name: TOPIC }] });
   const leaders = new Map<number, number[]>();
   for (const { partitionIndex, leaderId } of topics[0]?.partitions ?? []) {
-    const led = leaders.get(leaderId) ?? [];
-    led.push(partitionIndex);
-    leaders.set(leaderId, led);
+    leaders.getOrInsert(leaderId, []).push(partitionIndex);
   }
   return leaders;
 }

@@ -75,7 +75,7 @@ async function measurePoint(
       const load: KcatLoad = { kcat, topic, count, messageBytes, clients };
       const written = await produce(brokers, work === 'consume' ? { ...load, clients: 1 } : load, input, 'all');
       const { megabytesPerSecond } = work === 'consume' ? await consume(brokers, load) : written;
-      rates.set(brokers.name, [...(rates.get(brokers.name) ?? []), megabytesPerSecond]);
+      rates.getOrInsert(brokers.name, []).push(megabytesPerSecond);
       await deleteTopic(brokers, topic);
     }
   }

@@ -59,11 +59,11 @@ export async function measureThroughput(contenders: readonly Brokers[], options:
         await createTopic(brokers, topic);
         const load = { kcat: options.kcat, topic, count, messageBytes, clients: 1 };
         const written = await produce(brokers, load, input, acks);
-        if (round >= 0) produced.set(brokers.name, [...(produced.get(brokers.name) ?? []), written]);
+        if (round >= 0) produced.getOrInsert(brokers.name, []).push(written);
         // For reading, it makes no difference with which acks the messages were written.
         if (acks === 'all') {
           const read = await consume(brokers, load);
-          if (round >= 0) consumed.set(brokers.name, [...(consumed.get(brokers.name) ?? []), read]);
+          if (round >= 0) consumed.getOrInsert(brokers.name, []).push(read);
         }
         await deleteTopic(brokers, topic);
       }

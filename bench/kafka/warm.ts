@@ -84,7 +84,7 @@ async function untilWarm(
     // Each round has a new topic for its 100 MB, which would not all fit into memory.
     const bulk = `bulk-${round}`;
     for (const { brokers, series } of sides) {
-      const hasBulk = [...series.keys()].some(({ topic }) => topic === 'bulk');
+      const hasBulk = series.keys().some(({ topic }) => topic === 'bulk');
       if (hasBulk) await createTopic(brokers, bulk);
       for (const [{ method, topic }, rounds] of series)
         rounds.push(await client.run(method, brokers, topic === 'bulk' ? bulk : topic));

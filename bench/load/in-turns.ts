@@ -35,8 +35,7 @@ export function contender(call: () => Promise<unknown>): Contender {
 
 /** Returns whether the cost of an operation has become level. A contender's first warm-up takes longest. */
 export async function warmUp(run: Contender, clients: number): Promise<boolean> {
-  const own = warmUps.get(run) ?? new WarmUp();
-  warmUps.set(run, own);
+  const own = warmUps.getOrInsertComputed(run, () => new WarmUp());
   const [isLevel = false] = await own.untilLevel([(durationMs) => run(clients, durationMs)]);
   return isLevel;
 }

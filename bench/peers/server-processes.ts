@@ -27,15 +27,13 @@ export class ServerProcesses implements AsyncDisposable {
   readonly #servers: Server[] = [];
   /** The end of the servers' output on stderr. */
   #output = '';
-  #failed: (reason: Error) => void = () => undefined;
-  readonly #failure: Promise<never>;
+  readonly #failure = Promise.withResolvers<never>();
   #disposed = false;
 
   constructor(name: string) {
     this.#name = name;
     this.#folder = fs.mkdtempSync(join(tmpdir(), `conclave-bench-${name}-`));
-    this.#failure = new Promise((_resolve, reject) => (this.#failed = reject));
-    this.#failure.catch(() => undefined); // each waiting caller handles it, and there may be none
+    this.#failure.promise.catch(() => undefined); // each waiting caller handles it, and there may be none
     process.on('exit', this.#endNow);
     for (const signal of SIGNALS) process.on(signal, this.#endBySignal);
   }
@@ -58,11 +56,11 @@ export class ServerProcesses implements AsyncDisposable {
     });
     const gone = new Promise<void>((resolve) => {
       child.once('error', (error) => {
-        this.#failed(new Error(`${this.#name} cannot be started: ${error.message}`));
+        this.#failure.reject(new Error(`${this.#name} cannot be started: ${error.message}`));
         resolve();
       });
       child.once('close', (code, signal) => {
-        if (!this.#disposed) this.#failed(this.#problem(`ended by itself (${String(code ?? signal)})`));
+        if (!this.#disposed) this.#failure.reject(this.#problem(`ended by itself (${String(code ?? signal)})`));
         resolve();
       });
     });
@@ -72,9 +70,12 @@ export class ServerProcesses implements AsyncDisposable {
   /** Waits until the given first calls succeed. Rejects when a server ends, or after half a minute. */
   async whenReady<T>(firstCalls: (signal: AbortSignal) => Promise<T>, timeoutMs = START_TIMEOUT_MS): Promise<T> {
     const waiting = new AbortController();
-    const overdue = setTimeout(() => this.#failed(this.#problem(`did not serve within ${timeoutMs} ms`)), timeoutMs);
+    const overdue = setTimeout(
+      () => this.#failure.reject(this.#problem(`did not serve within ${timeoutMs} ms`)),
+      timeoutMs,
+    );
     try {
-      return await Promise.race([firstCalls(waiting.signal), this.#failure]);
+      return await Promise.race([firstCalls(waiting.signal), this.#failure.promise]);
     } finally {
       clearTimeout(overdue);
       waiting.abort();

@@ -153,8 +153,7 @@ export function committedRequests(requests: readonly ClientRequest[]): (request:
   for (const request of requests) {
     const id = textIn(request, 'transactionalId');
     if (id === '') continue;
-    const members = open.get(id) ?? [];
-    open.set(id, members);
+    const members = open.getOrInsert(id, []);
     if (request.api !== 'EndTxn' && request.api !== 'InitProducerId') members.push(request);
     else if (request.error === null) {
       if (request.request['committed'] === true) for (const each of members) committed.add(each);

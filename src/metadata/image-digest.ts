@@ -45,12 +45,7 @@ function digestBucket<Key, Kept>(
   partsOf: (bucket: ReadonlyMap<Key, Kept>) => Iterable<string>,
 ): string {
   if (bucket.size === 0) return (emptyBucket ??= digestOf([]));
-  let digest = known.get(bucket);
-  if (digest === undefined) {
-    digest = digestOf(partsOf(bucket));
-    known.set(bucket, digest);
-  }
-  return digest;
+  return known.getOrInsertComputed(bucket, () => digestOf(partsOf(bucket)));
 }
 
 function* brokerParts(bucket: ReadonlyMap<number, Readonly<BrokerInfo>>): Generator<string> {

@@ -23,8 +23,11 @@ export function setAlarm(
   nowMs: number,
   delayMs: number,
 ): number | null {
-  const alarm = alarms.get(timer) ?? { deadlineMs: 0, wakeAtMs: Number.POSITIVE_INFINITY, due: false };
-  alarms.set(timer, alarm);
+  const alarm = alarms.getOrInsertComputed(timer, () => ({
+    deadlineMs: 0,
+    wakeAtMs: Number.POSITIVE_INFINITY,
+    due: false,
+  }));
   alarm.due = false;
   alarm.deadlineMs = nowMs + delayMs;
   if (alarm.wakeAtMs <= alarm.deadlineMs) return null;

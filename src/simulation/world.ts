@@ -88,11 +88,7 @@ const codes = new Map<string, number>();
 
 /** Counts an event and adds it to the trace. */
 export function happened(stage: Stage, what: string, node: number, detail: number): void {
-  let code = codes.get(what);
-  if (code === undefined) {
-    code = digestText(what);
-    codes.set(what, code);
-  }
+  const code = codes.getOrInsertComputed(what, () => digestText(what));
   stage.events += 1;
   const timed = extendDigest(extendDigest(stage.traceDigest, code), Math.floor(stage.queue.nowMs * 1000));
   stage.traceDigest = extendDigest(extendDigest(timed, node), detail);

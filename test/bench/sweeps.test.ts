@@ -1,5 +1,5 @@
 /** A sweep over link delays, and its results as CSV, as curves, and with a note on a busy machine. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mock } from 'node:test';
@@ -214,21 +214,17 @@ test('only the CPU time of other programs gets a note', () => {
 });
 
 test('the command writes the CSV and the curves', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'conclave-sweep-'));
-  try {
-    const csv = join(folder, 'rows.csv');
-    const words =
-      'bench ops --only getPartition --nodes 1 --link-delay-ms 0,1,2 --warm-up-ms 0 --run-ms 50 --repeats 1';
-    const { stderr } = await runCommand([...words.split(' '), '--csv', csv, '--charts', folder]);
-    assert.equal(
-      readdirSync(folder).sort(),
-      ['latency-by-link-delay.svg', 'rows.csv', 'throughput-by-link-delay.svg', 'throughput.svg', 'timeline.svg'],
-      stderr,
-    );
-    assert.match(readFileSync(csv, 'utf8'), /^load,.*\n(getPartition,1,256,memory,[012],.*\n){3}$/);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'conclave-sweep-'));
+  const folder = temporary.path;
+  const csv = join(folder, 'rows.csv');
+  const words = 'bench ops --only getPartition --nodes 1 --link-delay-ms 0,1,2 --warm-up-ms 0 --run-ms 50 --repeats 1';
+  const { stderr } = await runCommand([...words.split(' '), '--csv', csv, '--charts', folder]);
+  assert.equal(
+    readdirSync(folder).sort(),
+    ['latency-by-link-delay.svg', 'rows.csv', 'throughput-by-link-delay.svg', 'throughput.svg', 'timeline.svg'],
+    stderr,
+  );
+  assert.match(readFileSync(csv, 'utf8'), /^load,.*\n(getPartition,1,256,memory,[012],.*\n){3}$/);
 });
 
 test.run();

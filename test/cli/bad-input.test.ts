@@ -179,7 +179,7 @@ test('an unknown noun or verb is answered with the nearest one, and a noun alone
   const nouns = new Map<string, string[]>();
   for (const { name } of verbs) {
     const [noun = '', verb] = name.split(' ');
-    nouns.set(noun, [...(nouns.get(noun) ?? []), ...(verb === undefined ? [] : [verb])]);
+    nouns.getOrInsert(noun, []).push(...(verb === undefined ? [] : [verb]));
   }
   for (const [noun, inner] of nouns) {
     assertTold(

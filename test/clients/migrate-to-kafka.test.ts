@@ -110,15 +110,13 @@ async function readAs(
 ): Promise<ReadonlyMap<number, readonly KafkaMessage[]>> {
   const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 100 });
   const read = new Map<number, KafkaMessage[]>();
-  const countRead = (): number => [...read.values()].reduce((sum, { length }) => sum + length, 0);
+  const countRead = (): number => read.values().reduce((sum, { length }) => sum + length, 0);
   await consumer.connect();
   try {
     await consumer.subscribe({ topic, fromBeginning: true });
     await consumer.run({
       async eachMessage({ partition, message }) {
-        const others = read.get(partition) ?? [];
-        others.push(message);
-        read.set(partition, others);
+        read.getOrInsert(partition, []).push(message);
       },
     });
     await eventually(() => countRead() >= count, `${count} messages in ${topic}`, 60_000);

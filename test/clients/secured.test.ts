@@ -4,7 +4,7 @@
  * @proof It starts a dozen programs, and fetches those that are missing.
  */
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -47,7 +47,8 @@ const TOKEN_SETTINGS: Readonly<Record<string, string>> = {
 
 for (const [name, find] of Object.entries(CONFIGURED_CLIENTS)) {
   test(name, async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'conclave-client-settings-'));
+    using temporary = mkdtempDisposableSync(join(tmpdir(), 'conclave-client-settings-'));
+    const folder = temporary.path;
     const caFile = join(folder, 'ca.pem');
     const settingsFile = join(folder, 'client.properties');
     // Debian's kcat repeats its SCRAM nonce, which only Kafka 4 refuses.
@@ -64,15 +65,13 @@ for (const [name, find] of Object.entries(CONFIGURED_CLIENTS)) {
       if (typeof client === 'string') console.log(`skipped: ${name}: ${client}`);
       else await tryClient(cluster, client, 'secured');
     };
-    try {
-      await withCluster(name, { nodes: 1, brokers, proposalTimeoutMs: 30_000 }, tryWithSettings);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+
+    await withCluster(name, { nodes: 1, brokers, proposalTimeoutMs: 30_000 }, tryWithSettings);
   });
 
   test(`${name} with a token`, async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'conclave-client-settings-'));
+    using temporary = mkdtempDisposableSync(join(tmpdir(), 'conclave-client-settings-'));
+    const folder = temporary.path;
     const settingsFile = join(folder, 'client.properties');
     const login = must(TOKEN_SETTINGS[name], 'settings');
     writeFileSync(settingsFile, `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\n${login}\n`);
@@ -88,11 +87,8 @@ for (const [name, find] of Object.entries(CONFIGURED_CLIENTS)) {
       await producer.end();
       assert.is((await cluster.topic('tokens').messages()).length, 1);
     };
-    try {
-      await withCluster(name, { nodes: 1, brokers: { count: 1, strict: true, ...security } }, write);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
+
+    await withCluster(name, { nodes: 1, brokers: { count: 1, strict: true, ...security } }, write);
   });
 }
 

@@ -58,10 +58,10 @@ test('every word counts once, whichever broker is killed', async () => {
     await consumer.run({
       eachMessage: async ({ message: { key, value } }) => {
         const word = String(key);
-        counts.set(word, [...(counts.get(word) ?? []), Number(String(value))]);
+        counts.getOrInsert(word, []).push(Number(String(value)));
       },
     });
-    const total = (): number => [...counts.values()].reduce((sum, seen) => sum + Math.max(...seen), 0);
+    const total = (): number => counts.values().reduce((sum, seen) => sum + Math.max(...seen), 0);
     await eventually(() => total() >= 2 * LINES, 'every word to be counted', 60_000);
     assert.is(total(), 2 * LINES);
     for (const [word, seen] of counts)

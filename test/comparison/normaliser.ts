@@ -83,8 +83,7 @@ export class Normaliser {
   }
 
   #idOf(kind: string, id: unknown, use: string): string {
-    const known = this.#ids.get(kind) ?? new Map<unknown, number>();
-    this.#ids.set(kind, known);
+    const known = this.#ids.getOrInsertComputed(kind, () => new Map<unknown, number>());
     if (use === 'response' && !known.has(id)) known.set(id, known.size + 1);
     return `${kind}#${known.get(id) ?? '?'}`;
   }

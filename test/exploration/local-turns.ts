@@ -180,8 +180,6 @@ export class LocalTurns {
 
   #numberLog({ state }: LocalNode): number {
     const text = state === null ? '' : `${state.log.baseIndex} ${describeRuns(state.log.runs, this.#names)}`;
-    const known = this.#logIds.get(text) ?? this.#logIds.size;
-    this.#logIds.set(text, known);
-    return known;
+    return this.#logIds.getOrInsertComputed(text, () => this.#logIds.size);
   }
 }

@@ -23,8 +23,7 @@ const classPaths = new Map<Release, Promise<string>>();
 const send = (message: RunMessage): void => void process.send?.(message);
 
 async function placeFor(release: Release, logName: string): Promise<JvmPlace> {
-  const classPath = classPaths.get(release) ?? buildStandIn(release, scratch);
-  classPaths.set(release, classPath);
+  const classPath = classPaths.getOrInsertComputed(release, () => buildStandIn(release, scratch));
   return { classPath: await classPath, scratch, log: join(plan.logs, `${logName}.log`) };
 }
 

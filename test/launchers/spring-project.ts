@@ -1,5 +1,5 @@
 /** Runs the Maven projects in `jvm/spring`, `jvm/quarkus` and `jvm/testng` against the packed jars. */
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -52,15 +52,12 @@ async function passIn(
 /** Null: there is no Maven. */
 async function runIn(project: string, flags: readonly string[], wrapper: readonly string[]): Promise<string | null> {
   if (lacks('mvn', `the project jvm/${project}`)) return null;
-  const folder = mkdtempSync(join(tmpdir(), `conclave-${project}-`));
-  try {
-    cpSync(fileURLToPath(new URL(`test/launchers/jvm/${project}`, repositoryRoot)), folder, { recursive: true });
-    const variables = [`XDG_CACHE_HOME=${folder}/cache`, 'JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'];
-    const jars = [`-Djar=${await packed('jar')}`, `-Dembedded=${await packed('embedded-kafka-jar')}`];
-    const maven = ['mvn', '--batch-mode', 'test', ...jars, ...flags];
-    const { stdout, stderr } = await runProgram(folder, 'env', [...variables, ...wrapper, ...maven], TIMEOUT_MS);
-    return stdout + stderr;
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), `conclave-${project}-`));
+  const folder = temporary.path;
+  cpSync(fileURLToPath(new URL(`test/launchers/jvm/${project}`, repositoryRoot)), folder, { recursive: true });
+  const variables = [`XDG_CACHE_HOME=${folder}/cache`, 'JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'];
+  const jars = [`-Djar=${await packed('jar')}`, `-Dembedded=${await packed('embedded-kafka-jar')}`];
+  const maven = ['mvn', '--batch-mode', 'test', ...jars, ...flags];
+  const { stdout, stderr } = await runProgram(folder, 'env', [...variables, ...wrapper, ...maven], TIMEOUT_MS);
+  return stdout + stderr;
 }

@@ -165,9 +165,7 @@ export class Clients {
   }
 
   #storeOf(node: number): AskedStore {
-    const known = this.#nodeStores.get(node) ?? this.#cluster.store({ node });
-    this.#nodeStores.set(node, known);
-    return known;
+    return this.#nodeStores.getOrInsertComputed(node, () => this.#cluster.store({ node }));
   }
 
   /** Repeats a write of unknown outcome until it is answered, or leaves it open at random. */

@@ -115,7 +115,7 @@ export class Steps {
       this.hasLeftWork = (await cluster.clear({ idleTimeoutMs, ...exactnessOf(this.#plan) })).busy.length > 0;
     } else {
       // The manual: it waits for the groups that were reading, which a paused one is not.
-      const isHeld = [...this.#service.readers.values()].some((seen) => seen.isHeld);
+      const isHeld = this.#service.readers.values().some((seen) => seen.isHeld);
       this.#service.release();
       if (isHeld) await this.#stage.network.sleep(2 * BEAT_MS);
       await cluster.reset({ rejoinTimeoutMs: patienceMs });

@@ -135,7 +135,7 @@ export function messageOf(thrown: unknown): string {
 
 /** Under Jest, `instanceof Error` is false for the errors of Node and of other threads. */
 export function isError(value: unknown): value is Error {
-  return value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
+  return value instanceof Error || Error.isError(value);
 }
 
 /** An error, its cause, and so on. Empty for any other value. */

@@ -34,8 +34,7 @@ export async function sendRequest(url: string, { body, ...request }: Request): P
   const { protocol, port } = new URL(url);
   const module = await (protocol === 'https:' ? import('node:https') : import('node:http'));
   const { ClientRequest } = await import('node:http');
-  const agent = directAgents.get(protocol) ?? new module.Agent(AGENT_OPTIONS);
-  directAgents.set(protocol, agent);
+  const agent = directAgents.getOrInsertComputed(protocol, () => new module.Agent(AGENT_OPTIONS));
   // Node would take port 0 of a URL for no port, and connect to port 80.
   const options: RequestOptions = { ...request, port };
   return new Promise((resolve, reject) => {

@@ -39,7 +39,7 @@ export async function readClientSecurity(path: string | null): Promise<Security>
   if (path === null) return { tls: null, credentials: null };
   const properties = await readProperties(expandHome(path));
   // Otherwise the messages would travel without the protection that the file asks for.
-  const misspelt = [...properties.keys()].find((name) => /^security[._-]?protocol$/i.test(name));
+  const misspelt = properties.keys().find((name) => /^security[._-]?protocol$/i.test(name));
   if (misspelt !== undefined && !properties.has('security.protocol')) {
     throw usageError(`${path}: ${misspelt} must be spelled security.protocol.`);
   }

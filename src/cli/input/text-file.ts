@@ -35,9 +35,7 @@ async function readNew(path: string): Promise<Buffer> {
 }
 
 function readPipe(identity: string, open: () => AsyncIterable<Buffer>): Promise<Buffer> {
-  const reading = pipes.get(identity) ?? readToEnd(open());
-  pipes.set(identity, reading);
-  return reading;
+  return pipes.getOrInsertComputed(identity, () => readToEnd(open()));
 }
 
 async function readToEnd(stream: AsyncIterable<Buffer>): Promise<Buffer> {

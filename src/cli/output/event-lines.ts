@@ -35,7 +35,7 @@ export function metadataTexts(index: number, records: readonly ChangedRecord[]):
   const groups = new Map<string, ChangedRecord[]>();
   for (const record of records.filter(isShown)) {
     const group = record.kind === 'partition' ? `partitions of ${topicOf(record)} ${actionOf(record)}` : nameOf(record);
-    groups.set(group, [...(groups.get(group) ?? []), record]);
+    groups.getOrInsert(group, []).push(record);
   }
   return [...groups].map(([group, [first, ...more]]) => {
     const text = first === undefined || more.length > 0 ? `${more.length + 1} ${group}` : recordText(first);

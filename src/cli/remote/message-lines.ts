@@ -61,7 +61,7 @@ async function* linesOf(input: AsyncIterable<Buffer>, delimiter: Buffer): AsyncG
 /** Returns a function that converts a line to a message, if it has one. Fields in the line override the options. */
 function createLineReader(form: LineForm, warn: (text: string) => void): (line: Buffer) => Posted[] {
   const headers = new Map<string, (string | null)[]>();
-  for (const [name, value] of form.header) headers.set(name, [...(headers.get(name) ?? []), value]);
+  for (const [name, value] of form.header) headers.getOrInsert(name, []).push(value);
   const warned = new Set<string>();
   let number = 0;
   const readDelimited = (line: Buffer): Posted | null => {

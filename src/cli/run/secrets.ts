@@ -123,9 +123,7 @@ function patternOf(secrets: readonly string[]): RegExp | null {
     .filter((secret) => !ORDINARY.test(secret))
     .toSorted((a, b) => b.length - a.length)
     // A plain word is no password where it is part of a path or of a longer name.
-    .map((each) =>
-      LETTERS.test(each) ? String.raw`(?<![/\\._-])${each}(?![/\\_-]|\.\w|:\d)` : each.replace(/[^\w\s]/g, '\\$&'),
-    );
+    .map((each) => (LETTERS.test(each) ? String.raw`(?<![/\\._-])${each}(?![/\\_-]|\.\w|:\d)` : RegExp.escape(each)));
   return patterns.length === 0 ? null : new RegExp(`(?<![a-z\\d])(?:${patterns.join('|')})(?![a-z\\d])`, 'g');
 }
 

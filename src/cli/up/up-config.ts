@@ -91,7 +91,7 @@ async function keepStores(settings: Properties): Promise<void> {
 async function readSettingsFile(path: string, warn: (line: string) => void): Promise<Properties> {
   const settings = await readProperties(path);
   if (settings.size === 0) warn(`${path} has no settings, so it changes nothing`);
-  if (settings.size === 0 || [...settings.keys()].some(isBrokerSetting)) return settings;
+  if (settings.size === 0 || settings.keys().some(isBrokerSetting)) return settings;
   throw usageError(`${path} contains no Kafka broker setting. --config takes a file like server.properties.`);
 }
 

@@ -34,9 +34,8 @@ export class RunningChaos implements NumberedChaos {
   failure: NumberedChaos['failure'] = null;
   readonly #surroundings: Surroundings;
   readonly #ending = new AbortController();
-  #onStruck = (): void => undefined;
   /** Resolves once the first fault of nodes or links is in force. */
-  readonly #struck = new Promise<void>((resolve) => (this.#onStruck = resolve));
+  readonly #struck = Promise.withResolvers<void>();
   /** Resolves once the last fault of nodes or links is undone. Never rejects. */
   readonly #finished: Promise<void>;
 
@@ -67,9 +66,9 @@ export class RunningChaos implements NumberedChaos {
       if (!status.healthy && !mayBeTransient(status)) return;
       // This wait has a timeout, unlike that before each fault.
       if (!status.healthy) await cluster.waitForHealthy({ signal: this.#ending.signal });
-      await this.#struck;
+      await this.#struck.promise;
     };
-    await Promise.race([this.#struck, this.#finished, waitForFault().catch(() => undefined)]);
+    await Promise.race([this.#struck.promise, this.#finished, waitForFault().catch(() => undefined)]);
   }
 
   /** A restart that takes longer than its default time continues by itself. */
@@ -124,7 +123,7 @@ export class RunningChaos implements NumberedChaos {
       if (this.hasEnded || leader === null) return;
       const step = drawStep(random, faults, { leader, followers: cluster.nodeIds.filter((id) => id !== leader) });
       if (step.nodes.length > 0) await this.#cause(step);
-      else this.#onStruck();
+      else this.#struck.resolve();
       await this.#sleep(1);
     }
   }
@@ -134,7 +133,7 @@ export class RunningChaos implements NumberedChaos {
     const undo = await (fault === 'kill' || fault === 'pause'
       ? this.#strikeNodes(fault, nodes)
       : this.#strikeLinks(fault, nodes));
-    this.#onStruck();
+    this.#struck.resolve();
     await this.#sleep(electionTimeouts);
     await undo();
   }

@@ -60,8 +60,7 @@ export async function atWork<Result>(
     return 0;
   };
   let isOver = false;
-  let release = (): void => undefined;
-  const released = new Promise<void>((resolve) => (release = resolve));
+  const { promise: released, resolve: release } = Promise.withResolvers<void>();
   const holding = context.intercept({
     api: isWriter ? WRITES.api : COMMIT_APIS,
     hold: () => released,

@@ -39,8 +39,8 @@ export const stoppedAtWrite: Fault = {
   describe: ({ client, subject }) =>
     `The service got SIGTERM during a write of ${client} to ${subject}, and was restarted.`,
   async inject(context) {
-    let stop = (): void => undefined;
-    const ended = new Promise<void>((resolve) => (stop = resolve)).then(() => context.supervisor.terminate());
+    const { promise: struck, resolve: stop } = Promise.withResolvers<void>();
+    const ended = struck.then(() => context.supervisor.terminate());
     await context.strike({
       hold() {
         stop();
@@ -53,8 +53,8 @@ export const stoppedAtWrite: Fault = {
 };
 
 async function killAtWrite(context: FaultContext, afterEffect: boolean): Promise<void> {
-  let kill = (): void => undefined;
-  const killed = new Promise<void>((resolve) => (kill = resolve)).then(() => context.supervisor.kill());
+  const { promise: struck, resolve: kill } = Promise.withResolvers<void>();
+  const killed = struck.then(() => context.supervisor.kill());
   await context.strike({
     afterEffect,
     disconnect: true,

@@ -91,8 +91,8 @@ async function killAt(
   context: FaultContext,
   disturb: (hold: () => Promise<unknown>) => Promise<FiredFault>,
 ): Promise<void> {
-  let kill = (): void => undefined;
-  const killed = new Promise<void>((resolve) => (kill = resolve)).then(() => context.supervisor.kill());
+  const { promise: struck, resolve: kill } = Promise.withResolvers<void>();
+  const killed = struck.then(() => context.supervisor.kill());
   const fired = await disturb(() => {
     kill();
     return killed;

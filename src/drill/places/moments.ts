@@ -29,8 +29,7 @@ export function createMeter({ progress }: RequestKind): (parts: readonly Part[])
 function progressOf(requestKind: RequestKind, { occurrences }: PlaceRequests): number[] {
   const byRequest = new Map<object, Part[]>();
   for (const { request, subject, messages } of occurrences) {
-    const parts = byRequest.get(request) ?? [];
-    byRequest.set(request, parts);
+    const parts = byRequest.getOrInsert(request, []);
     if (requestKind.progress === 'messages')
       parts.push({ topic: subject, partition: 0, offset: null, count: messages });
     else if (parts.length === 0) {

@@ -23,8 +23,7 @@ export function recordNaming(first: Iterable<string>, second: Iterable<string>):
   const ones = new Set(first);
   const others = new Set(second);
   const stable = new Set([...ones].filter((name) => others.has(name)));
-  const changing = (names: Set<string>): string[] =>
-    [...names].filter((name) => !stable.has(name)).slice(0, MAX_COMPARED);
+  const changing = (names: Set<string>): string[] => [...names.difference(stable)].slice(0, MAX_COMPARED);
   const candidates = changing(others);
   const patterns = changing(ones).flatMap((name) =>
     longestFirst(candidates.map((other) => patternOf(name, other))).slice(0, 1),

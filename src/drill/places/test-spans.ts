@@ -1,5 +1,5 @@
 /** Which test a request belongs to, and what stands for a test in the id of a place. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { ClientRequest } from '../../kafka/broker/faults/recorded-requests.ts';
 import { createLabeller, labelOf, type Naming } from './names.ts';
 import type { TestSpan, Recording } from '../recording.ts';
@@ -56,9 +56,7 @@ export function byTest<Item>(
   for (const item of items) {
     const request = requestOf(item);
     for (const { name } of testsAt(recording, timeOfWork(request))) {
-      const group = groups.get(name) ?? [];
-      groups.set(name, group);
-      group.push(item);
+      groups.getOrInsert(name, []).push(item);
     }
   }
   return groups;
@@ -76,7 +74,7 @@ export function keysOfTests(labels: Iterable<string>): Map<string, string> {
   const keyOf = (label: string): string => {
     const words = wordsOf(label);
     if (words !== '' && words.length <= MAX_KEY_LENGTH && uses.get(words) === 1) return words;
-    const digest = createHash('sha256').update(label).digest('hex').slice(0, 6);
+    const digest = hash('sha256', label).slice(0, 6);
     return `${Array.from(words).slice(0, MAX_KEY_LENGTH).join('')}-${digest}`;
   };
   return new Map(all.map((label) => [label, keyOf(label)]));
@@ -92,7 +90,7 @@ export function withoutUnbegun(quiet: Recording, run: Recording, naming: Naming)
   const known = new Set(tests.map(labelOfTest));
   const begun = new Set(run.tests?.map(labelOfTest));
   // Keep everything if the run has a test with an unknown name, which could be any test of the quiet run.
-  if (begun.size === known.size || [...begun].some((label) => !known.has(label))) return quiet;
+  if (begun.size === known.size || !begun.isSubsetOf(known)) return quiet;
   const kept = new Set(tests.filter((test) => begun.has(labelOfTest(test))));
   const lastEnd = tests.reduce((last, { endedAt }) => Math.max(last, endedAt), 0);
   const stays = (request: ClientRequest): boolean => {

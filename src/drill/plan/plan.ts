@@ -72,7 +72,7 @@ export function planDrill(all: readonly Fault[], quiet: QuietRuns, selection: Se
   for (const { requestKind } of faults) {
     if (!found.has(requestKind)) found.set(requestKind, findPlaces(requestKind, quiet, namings, owns));
   }
-  if ([...found.values()].every((places) => !places.some(isDrilled))) {
+  if (found.values().every((places) => !places.some(isDrilled))) {
     const who = selection.clients.length > 0 ? 'The chosen clients' : `The ${owns ? 'service' : 'test'}'s clients`;
     throw invalid(`${who} connect, but neither write nor read a message, so there is nothing to drill.`);
   }
@@ -184,8 +184,7 @@ export function labellerInTest(
 ): (client: string, subject: string) => string {
   const labellers = new Map<string, (name: string) => string>();
   return (client, subject) => {
-    const label = labellers.get(client) ?? createLabeller(namings[requestKind.subject]);
-    labellers.set(client, label);
+    const label = labellers.getOrInsertComputed(client, () => createLabeller(namings[requestKind.subject]));
     return label(subject);
   };
 }
@@ -200,8 +199,7 @@ function byPlace(
     const client = labelOf(namings.client, occurrence.request.clientId ?? '');
     const subject = label(client, occurrence.subject);
     const place = { client, subject, partition: null, offset: null, moment: 'first' } as const;
-    const entry = entries.get(idOf('', place)) ?? { place, occurrences: [] as Occurrence[] };
-    entries.set(idOf('', place), entry);
+    const entry = entries.getOrInsertComputed(idOf('', place), () => ({ place, occurrences: [] as Occurrence[] }));
     entry.occurrences.push(occurrence);
   }
   return entries.values();

@@ -52,7 +52,7 @@ export class Injection implements FaultContext {
   readonly #running: Promise<unknown>[] = [];
   readonly #handles: FiredFault['handle'][] = [];
   #onNewTopic: (name: string, partitions: number) => void = () => undefined;
-  #onArmed: () => void = () => undefined;
+  #armed = Promise.withResolvers<void>();
   /** This field and the next restrict a place to its test. */
   #isInTest: () => boolean = () => true;
   #since = 0;
@@ -117,12 +117,12 @@ export class Injection implements FaultContext {
   }
 
   async #arm(): Promise<void> {
-    const armed = new Promise<void>((resolve) => (this.#onArmed = resolve));
+    this.#armed = Promise.withResolvers();
     const injected = this.#assignment.step.fault.inject(this).then(() => {
       if (!this.wait.signal.aborted) this.markOver(Date.now());
     });
     const earlier = [...this.#running];
-    await Promise.race([armed, this.#track(injected)]);
+    await Promise.race([this.#armed.promise, this.#track(injected)]);
     await Promise.all(earlier);
   }
 
@@ -160,7 +160,7 @@ export class Injection implements FaultContext {
     for (;;) {
       const handle = await this.cluster.disturbRequests(faultOf());
       this.#handles.push(handle);
-      this.#onArmed();
+      this.#armed.resolve();
       try {
         return { request: await handle.fired(this.wait), handle };
       } catch (error) {
@@ -172,11 +172,9 @@ export class Injection implements FaultContext {
 
   async strike(disturbance: Disturbance): Promise<FiredFault> {
     const { hold } = disturbance;
-    let done: (held: Promise<unknown>) => void = () => undefined;
-    const held = new Promise((resolve) => (done = resolve));
+    const { promise: held, resolve: done } = Promise.withResolvers<unknown>();
     // Reporting a hit takes a moment. The request is held until then, or the test could fail before the fault counts.
-    let onMarked: () => void = () => undefined;
-    const marked = new Promise<void>((resolve) => (onMarked = resolve));
+    const { promise: marked, resolve: onMarked } = Promise.withResolvers<void>();
     const fired = await this.watch({
       ...disturbance,
       ...(hold !== undefined && {

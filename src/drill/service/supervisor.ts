@@ -100,11 +100,11 @@ export class Supervisor {
 
   /** A connection is taken to belong to the instance that was the newest at its first request. */
   async #attributed(): Promise<{ request: ClientRequest; owner: Instance | undefined }[]> {
-    const owners = new Map<string, Instance | undefined>();
+    const owners = new Map<string, Instance>();
     return (await this.requests()).map((request) => {
       const { connection, at } = request;
-      const owner = owners.get(connection) ?? this.service.instances.findLast(({ startedAt }) => startedAt <= at);
-      owners.set(connection, owner);
+      const newest = this.service.instances.findLast(({ startedAt }) => startedAt <= at);
+      const owner = newest === undefined ? owners.get(connection) : owners.getOrInsert(connection, newest);
       return { request, owner };
     });
   }

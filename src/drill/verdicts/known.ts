@@ -67,7 +67,7 @@ export class KnownFailures {
    * drill.
    */
   has(id: string): boolean {
-    return choiceOf(id).some((place) => [...this.#lines.values()].some((means) => means(place)));
+    return choiceOf(id).some((place) => this.#lines.values().some((means) => means(place)));
   }
 
   /** The lines whose places have all passed, and those that stand for no place of the test. */

@@ -259,7 +259,7 @@ export class Broker {
   /** Whether a broker has stopped and this one has the lowest id of the remaining brokers. */
   #takesOver(before: ViewImage): boolean {
     const isAlive = (image: ViewImage, id: number): boolean => image.brokers.get(id)?.status === 'alive';
-    const hasEnded = [...before.brokers.keys()].some((id) => isAlive(before, id) && !isAlive(this.#image, id));
+    const hasEnded = before.brokers.keys().some((id) => isAlive(before, id) && !isAlive(this.#image, id));
     const left = [...this.runningIds].filter((id) => isAlive(this.#image, id));
     return hasEnded && Math.min(...left) === this.options.id;
   }
@@ -421,8 +421,7 @@ export class Broker {
   /** Waits until one of these partitions has more committed messages. */
   awaitMessages(keys: readonly PartitionKey[], waiting: Waiting): void {
     for (const key of keys) {
-      const readers = this.#readers.get(key) ?? new Set();
-      this.#readers.set(key, readers.add(waiting));
+      this.#readers.getOrInsertComputed(key, () => new Set()).add(waiting);
     }
   }
 

@@ -66,8 +66,7 @@ export class ClientQuotas {
     if (settings !== this.#settings || this.#limits.size >= MAX_PACES) this.#limits.clear();
     this.#settings = settings;
     const sender = `${setting}\0${user}\0${clientId ?? ''}`;
-    let limit = this.#limits.get(sender);
-    if (limit === undefined) this.#limits.set(sender, (limit = findLimit(settings, setting, user, clientId ?? '')));
+    const limit = this.#limits.getOrInsertComputed(sender, () => findLimit(settings, setting, user, clientId ?? ''));
     if (limit === null) return 0;
     const rateLimiter = this.#paces.get(limit.key) ?? new RateLimiter();
     const [oldest = ''] = this.#paces.set(limit.key, rateLimiter).keys();

@@ -206,8 +206,7 @@ export function wantedIn({ topics }: Pick<Request, 'topics'>): WantedPartition[]
   for (const { topic: name, topicId, partitions } of topics) {
     const topic = { name, topicId };
     // A name may be long, so it is not copied for each partition.
-    const number = numbers.get(name || topicId) ?? numbers.size;
-    numbers.set(name || topicId, number);
+    const number = numbers.getOrInsert(name || topicId, numbers.size);
     for (const request of partitions) wanted.set(`${number} ${request.partition}`, { topic, request });
   }
   return [...wanted.values()];

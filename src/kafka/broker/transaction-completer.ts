@@ -208,8 +208,7 @@ export class TransactionCompleter {
     for (const named of ending.open.values()) {
       // This broker may not know the partition yet.
       const leader = this.#host.image.findPartition(named.topic, named.partition)?.leader ?? 0;
-      if (!byLeader.has(leader)) byLeader.set(leader, []);
-      byLeader.get(leader)?.push(named);
+      byLeader.getOrInsert(leader, []).push(named);
     }
     byLeader.delete(0);
     const { correlationId } = ending;
@@ -223,7 +222,7 @@ export class TransactionCompleter {
 
   /** Whether markers are missing, and none of them can be written until the metadata changes. */
   #isBlocked({ open }: Ending): boolean {
-    return open.size > 0 && [...open.values()].every((partition) => this.#host.isUnwritable(partition));
+    return open.size > 0 && open.values().every((partition) => this.#host.isUnwritable(partition));
   }
 
   #stall(ending: Ending): void {

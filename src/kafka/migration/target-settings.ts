@@ -69,9 +69,7 @@ export class TargetSettings {
 
   /** Lifts the limits that cause this error of Kafka. False: none could be lifted. */
   lift(code: string): Promise<boolean> {
-    const lifted = this.#remedies.get(code) ?? this.#tryRemedies(code);
-    this.#remedies.set(code, lifted);
-    return lifted;
+    return this.#remedies.getOrInsertComputed(code, () => this.#tryRemedies(code));
   }
 
   /** Gives the topic its final settings. Returns a remark if they endanger copied messages. */

@@ -170,9 +170,7 @@ const made = new Map<string | undefined, Release>();
 
 /** The release that brokers with these options stand for. Default: the newest. */
 export function releaseOf({ kafkaVersion }: { readonly kafkaVersion?: string | undefined }): Release {
-  const release = made.get(kafkaVersion) ?? new Release(kafkaVersion ?? RELEASES.at(-1) ?? '');
-  made.set(kafkaVersion, release);
-  return release;
+  return made.getOrInsertComputed(kafkaVersion, () => new Release(kafkaVersion ?? RELEASES.at(-1) ?? ''));
 }
 
 export const RELEASE_FORM = `a release of Apache Kafka from ${RELEASES[0] ?? ''} to ${RELEASES.at(-1) ?? ''}, such as 3.6 or 3.6.2`;

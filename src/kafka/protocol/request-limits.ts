@@ -48,8 +48,7 @@ export function checkBatches({ topicData }: RequestOf<typeof produce>): void {
   let repeated = 0;
   let total = 0;
   for (const { name, topicId, partitionData } of topicData) {
-    const partitions = seen.get(name || topicId) ?? new Set();
-    seen.set(name || topicId, partitions);
+    const partitions = seen.getOrInsertComputed(name || topicId, () => new Set());
     for (const { index, records } of partitionData) {
       if (partitions.has(index)) repeated += 1;
       partitions.add(index);

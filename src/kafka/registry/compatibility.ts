@@ -76,7 +76,7 @@ function checkReserved(posted: Posted, latest: Contract): string[] {
   ) as [Set<string>, Set<string>];
   const used = posted.parsed.fieldNames().filter((name) => reserved.has(name));
   return [
-    ...[...before].filter((name) => !reserved.has(name)).map((name) => `The field ${name} is no longer reserved.`),
+    ...[...before.difference(reserved)].map((name) => `The field ${name} is no longer reserved.`),
     ...used.map((name) => `The field ${name} is reserved, but the new schema has it.`),
   ];
 }

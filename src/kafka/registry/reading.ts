@@ -35,7 +35,7 @@ export function listSchemas(call: Call): Outcome {
   const aliases = new Map<string, string[]>();
   for (const alias of isSet(call, 'aliases') ? state.settings.CONFIG.keys() : []) {
     const subject = aliasedBy(state, alias ?? '');
-    if (alias && subject !== alias && hasPrefix(alias)) aliases.set(subject, [...(aliases.get(subject) ?? []), alias]);
+    if (alias && subject !== alias && hasPrefix(alias)) aliases.getOrInsert(subject, []).push(alias);
   }
   const ruleType = query.get('ruleType') ?? '';
   const versions = state.subjects

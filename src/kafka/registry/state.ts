@@ -193,9 +193,7 @@ export class RegistryState {
   }
 
   parsed(version: Version): ParsedSchema {
-    const parsed = this.#parsed.get(version) ?? this.parse(version, version.subject);
-    this.#parsed.set(version, parsed);
-    return parsed;
+    return this.#parsed.getOrInsertComputed(version, () => this.parse(version, version.subject));
   }
 
   /** The records that would recreate the current subjects and settings. */

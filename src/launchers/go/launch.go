@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"bytes"
 	"crypto/rand"
-	"encoding/hex"
 	"fmt"
 	"io"
 	"net"
@@ -38,11 +37,7 @@ var forEveryNode = regexp.MustCompile(`^NODE_(EXTRA_CA_CERTS|TLS_|USE_)`)
 // runLaunch returns the JSON with the addresses of a cluster, and the function that ends it. The command gets its options
 // on stdin and answers on a port, since others may write to its output.
 func runLaunch(options string) ([]byte, func(), error) {
-	random := make([]byte, 16)
-	if _, err := rand.Read(random); err != nil {
-		return nil, nil, err
-	}
-	secret := hex.EncodeToString(random)
+	secret := rand.Text()
 	listener, err := net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		return nil, nil, err

@@ -91,7 +91,7 @@ export class Fixture<Handle extends PromiseLike<object> = StartingCluster> {
   beginTest(test: object, name: string, group: unknown, timeoutMs: number): Promise<void> {
     const begin = async (): Promise<void> => {
       // Only node:test has subtests, and it begins their names with that of their parent.
-      const isConcurrent = [...this.#running.values()].some((other) => !name.startsWith(`${other.name} > `));
+      const isConcurrent = this.#running.values().some((other) => !name.startsWith(`${other.name} > `));
       this.waitLimit.beginTest(test, timeoutMs);
       await this.#isolation.beginTest(test, group);
       if (isConcurrent) this.#managed.concurrentTests?.noteOverlap();

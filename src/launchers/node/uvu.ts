@@ -137,7 +137,7 @@ export function withReport<Context extends UvuContext>(
 function addHooks(suite: UvuSuite, fixture: Fixture, end: () => Promise<void>): void {
   let test = {};
   suite.before(async (context) => {
-    fixtures.set(context, [...(fixtures.get(context) ?? []), fixture]);
+    fixtures.getOrInsert(context, []).push(fixture);
     // uvu would swallow an error of this hook. A failed start fails each test instead.
     await fixture.beginHooks(suite, 'set-up');
   });

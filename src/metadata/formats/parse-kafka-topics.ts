@@ -185,7 +185,7 @@ function hasPartitions(resource: unknown): boolean {
 /** For a part that is neither a KafkaTopic nor a list. A resource of another kind, or an empty part, is no mistake. */
 function describeSkipped(part: unknown, offset: number): IgnoredField[] {
   if (part === null) return [];
-  if (part instanceof Map && part.size > 0 && [...part.keys()].every((key) => SPEC_FIELDS.includes(String(key))))
+  if (part instanceof Map && part.size > 0 && part.keys().every((key) => SPEC_FIELDS.includes(String(key))))
     return [
       { message: 'These fields are outside any resource. They belong under spec.', offset, describesTopic: true },
     ];

@@ -157,11 +157,11 @@ function topicsOf(members: readonly Member[], partitionsOf: PartitionCount): Top
   const topics = new Map<string, Topic>();
   for (const member of members) {
     for (const name of member.topics) {
-      let topic = topics.get(name);
-      if (topic === undefined) {
-        topic = { name, owners: new Array<undefined>(partitionsOf(name) ?? 0).fill(undefined), members: [] };
-        topics.set(name, topic);
-      }
+      const topic = topics.getOrInsertComputed(name, () => ({
+        name,
+        owners: new Array<undefined>(partitionsOf(name) ?? 0).fill(undefined),
+        members: [],
+      }));
       topic.members.push(member);
     }
   }

@@ -131,8 +131,7 @@ export class MemberList implements Iterable<GroupMember> {
     let end = this.#end;
     for (const [slot, after] of changes) {
       const position = Math.floor(slot / MEMBERS_PER_CHUNK);
-      const copy = copies.get(position) ?? [...(chunks[position] ?? [])];
-      copies.set(position, copy);
+      const copy = copies.getOrInsertComputed(position, () => [...(chunks[position] ?? [])]);
       chunks[position] = copy;
       const before = copy[slot % MEMBERS_PER_CHUNK] ?? null;
       copy[slot % MEMBERS_PER_CHUNK] = after;

@@ -43,8 +43,7 @@ export class OffsetIndex {
 
   #count(groupId: string, offsets: readonly CommittedOffset[], by: 1 | -1): void {
     for (const { topic } of offsets) {
-      let groups = this.#counts.get(topic);
-      if (groups === undefined) this.#counts.set(topic, (groups = new Map<string, number>()));
+      const groups = this.#counts.getOrInsertComputed(topic, () => new Map<string, number>());
       const count = (groups.get(groupId) ?? 0) + by;
       if (count > 0) groups.set(groupId, count);
       else groups.delete(groupId);

@@ -95,9 +95,7 @@ export class ReplicaIndex {
   }
 
   #openTopics(brokerId: number): Map<string, CountsByChunk> {
-    let topics = this.#counts.get(brokerId);
-    if (topics === undefined) this.#counts.set(brokerId, (topics = new Map<string, CountsByChunk>()));
-    return topics;
+    return this.#counts.getOrInsertComputed(brokerId, () => new Map<string, CountsByChunk>());
   }
 
   #forget(brokerId: number, topic: string): void {
@@ -108,10 +106,8 @@ export class ReplicaIndex {
 }
 
 function countsIn<Key>(lists: Map<Key, CountsByChunk>, key: Key): CountsByChunk {
-  let counts = lists.get(key);
   // Most topics have one chunk, and `push` would reserve room for 17.
-  if (counts === undefined) lists.set(key, (counts = [0]));
-  return counts;
+  return lists.getOrInsertComputed(key, () => [0]);
 }
 
 function add(counts: CountsByChunk, position: number, by: 1 | -1): void {

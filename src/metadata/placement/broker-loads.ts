@@ -47,11 +47,8 @@ function* loadsOfTopic(record: TopicRecord): LongWork<TopicLoads> {
   const known = counted.get(record);
   if (known !== undefined) return known;
   const loads = new Map<number, { leaders: number; replicas: number }>();
-  const loadOf = (id: number): { leaders: number; replicas: number } => {
-    let load = loads.get(id);
-    if (load === undefined) loads.set(id, (load = { leaders: 0, replicas: 0 }));
-    return load;
-  };
+  const loadOf = (id: number): { leaders: number; replicas: number } =>
+    loads.getOrInsertComputed(id, () => ({ leaders: 0, replicas: 0 }));
   for (const chunk of record.chunks) {
     for (const partition of chunk) {
       if (partition === null) continue;

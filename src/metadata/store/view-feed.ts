@@ -165,7 +165,7 @@ export class Views {
 
   /** `nodeId`: the node to ask. Null: the current leader. */
   join(user: ViewUser, nodeId: number | null): ViewFeed {
-    const known = [...this.#users.values()].find((feed) => feed.nodeId === nodeId);
+    const known = this.#users.values().find((feed) => feed.nodeId === nodeId);
     const feed = known ?? new ViewFeed(this.#host, nodeId);
     this.#users.set(user, feed);
     return feed;

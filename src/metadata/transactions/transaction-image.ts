@@ -38,8 +38,7 @@ export function listWithOffsets(image: ReadableImage): Transaction[] {
   const found = [...changedTransactions.values()].filter(hasOffsets);
   for (const bucket of base.transactions) {
     if (bucket.size === 0) continue;
-    const stored = withOffsetsIn.get(bucket) ?? [...bucket.values()].filter(hasOffsets);
-    withOffsetsIn.set(bucket, stored);
+    const stored = withOffsetsIn.getOrInsertComputed(bucket, () => [...bucket.values()].filter(hasOffsets));
     for (const each of stored) if (!changedTransactions.has(each.transactionalId)) found.push(each);
   }
   return found.sort((one, other) => compareCodeUnits(one.transactionalId, other.transactionalId));

@@ -67,8 +67,7 @@ export class Publisher implements Published {
 
   /** `post`: reaches the sender. Default: the host. */
   receive(message: SubscriberToStore, post: Post = this.#post): void {
-    const subscribers = this.#threads.get(post) ?? new Map<number, Subscriber>();
-    this.#threads.set(post, subscribers);
+    const subscribers = this.#threads.getOrInsertComputed(post, () => new Map<number, Subscriber>());
     const { subscription } = message;
     switch (message.kind) {
       case 'subscription:subscribe':

@@ -55,12 +55,7 @@ export class TouchedRecords {
   }
 
   #topic(name: string): TouchedTopic {
-    let topic = this.topics.get(name);
-    if (topic === undefined) {
-      topic = { whole: false, info: false, partitions: new Set() };
-      this.topics.set(name, topic);
-    }
-    return topic;
+    return this.topics.getOrInsertComputed(name, () => ({ whole: false, info: false, partitions: new Set() }));
   }
 }
 

@@ -75,12 +75,7 @@ export class ViewImage {
   listPartitions(topic: string): Records<PartitionInfo> {
     const record = this.findTopic(topic);
     if (record === undefined) return NO_PARTITIONS;
-    let partitions = partitionLists.get(record);
-    if (partitions === undefined) {
-      partitions = Object.freeze(listPartitionsOf(record));
-      partitionLists.set(record, partitions);
-    }
-    return partitions;
+    return partitionLists.getOrInsertComputed(record, () => Object.freeze(listPartitionsOf(record)));
   }
 
   #topicInfos(): Readonly<TopicInfo>[] {

@@ -62,8 +62,7 @@ export class ArgumentSchemas {
       if (target === undefined || moved.has($ref)) continue;
       const wanted = givenNameOf($ref as string, suffix) ?? (target === root ? name : `${name}.part`);
       const content = JSON.stringify([wanted, reachableFrom(target, root)]);
-      const reference = this.#references.get(content) ?? this.#add(wanted, target);
-      this.#references.set(content, reference);
+      const reference = this.#references.getOrInsertComputed(content, () => this.#add(wanted, target));
       moved.set($ref, reference);
     }
     for (const schema of schemas) {

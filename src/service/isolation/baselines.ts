@@ -39,9 +39,7 @@ interface State {
 const known = new WeakMap<Cluster, Baselines>();
 
 export function baselinesOf(cluster: Cluster): Baselines {
-  const baselines = known.get(cluster) ?? new Baselines(cluster);
-  known.set(cluster, baselines);
-  return baselines;
+  return known.getOrInsertComputed(cluster, () => new Baselines(cluster));
 }
 
 class Baselines {

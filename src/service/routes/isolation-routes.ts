@@ -1,5 +1,5 @@
 /** The routes that keep tests apart: they empty the cluster, and set the baseline to which it returns. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Cleared, ClearOptions, Cluster, ResetOptions, TestWatch } from '../../index.ts';
 import { baselinesOf } from '../isolation/baselines.ts';
 import { longWaitOf, readInteger } from '../requests/body.ts';
@@ -126,7 +126,7 @@ function addMarkRoutes(app: RouteTable, { options: { markTest } }: Parts): void 
  */
 function fileNameOf(test: string): string {
   const words = test.replace(/\W+/g, '-').slice(-MAX_NAME_LENGTH);
-  const digest = createHash('sha256').update(test).digest('hex').slice(0, 8);
+  const digest = hash('sha256', test).slice(0, 8);
   return `trace-${words}-${digest}.html`.replace(/-+/g, '-');
 }
 

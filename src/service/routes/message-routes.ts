@@ -1,6 +1,6 @@
 /** The routes that read and write the messages of a topic. */
 import { isUtf8 } from 'node:buffer';
-import { parseJson } from '../../base/text/exact-json.ts';
+import { parseExactJson } from '../../base/text/exact-json.ts';
 import type { MessagePage, NewMessage, PageOptions, TopicHandle } from '../../index.ts';
 import { isObject } from '../../base/input/objects.ts';
 import { longWaitOf, readFlag, readInteger, waitOf } from '../requests/body.ts';
@@ -124,7 +124,7 @@ function readPosted(given: unknown, { subject, keySubject }: Readonly<Record<str
 function readData(field: unknown): unknown {
   const text = Buffer.isBuffer(field) && isUtf8(field) ? field.toString() : field;
   try {
-    return typeof text === 'string' ? parseJson(text) : text;
+    return typeof text === 'string' ? parseExactJson(text) : text;
   } catch {
     return text;
   }

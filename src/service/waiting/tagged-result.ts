@@ -1,5 +1,5 @@
 /** A query's result with its tag. The tag depends on nothing else, so every process of a service computes the same. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { toJsonValue } from '../../definitions/values/json-value.ts';
 import { ENCODED, type Encoded } from '../requests/route-table.ts';
 
@@ -14,6 +14,6 @@ const TAG_DIGITS = 32;
 export function withTag(value: unknown): TaggedResult {
   const result = toJsonValue(value);
   const text = JSON.stringify(result);
-  const tag = createHash('sha256').update(text).digest('hex').slice(0, TAG_DIGITS);
+  const tag = hash('sha256', text).slice(0, TAG_DIGITS);
   return { result, tag, [ENCODED]: Buffer.from(`{"result":${text},"tag":"${tag}"}`) };
 }

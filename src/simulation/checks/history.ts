@@ -66,8 +66,7 @@ export function claimTerm(history: History, term: number, member: Member): void 
 
 /** Each node votes once a term, across all crashes (thesis 3.8). */
 export function claimVote(history: History, term: number, voter: Member, candidate: Member): void {
-  const votes = history.votes.get(term) ?? [];
-  history.votes.set(term, votes);
+  const votes = history.votes.getOrInsert(term, []);
   const known = votes.find((vote) => sameMember(vote.voter, voter));
   if (known === undefined) votes.push({ voter, candidate });
   else {

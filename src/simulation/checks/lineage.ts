@@ -24,9 +24,7 @@ export class Lineage {
   next(parent: number, index: number, variant: number): number {
     const key = `${parent} ${index} ${variant}`;
     if (variant !== 0) this.#firstForkIndex = Math.min(this.#firstForkIndex, index);
-    const number = this.#numbers.get(key) ?? this.#states.push({ index, parent }) - 1;
-    this.#numbers.set(key, number);
-    return number;
+    return this.#numbers.getOrInsertComputed(key, () => this.#states.push({ index, parent }) - 1);
   }
 
   noteResult(node: number, state: number): void {

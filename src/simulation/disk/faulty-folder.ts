@@ -85,10 +85,7 @@ export function inodesUnder(root: FaultyFolder): Set<Inode> {
 
 export function copyTree(root: FaultyFolder): FaultyFolder {
   const copies = new Map<Inode, Inode>();
-  const copyOf = (inode: Inode): Inode => {
-    const copy = copies.get(inode) ?? (inode instanceof FaultyFile ? inode.copy() : inode.copy(copyOf));
-    copies.set(inode, copy);
-    return copy;
-  };
+  const copyOf = (inode: Inode): Inode =>
+    copies.getOrInsertComputed(inode, () => (inode instanceof FaultyFile ? inode.copy() : inode.copy(copyOf)));
   return root.copy(copyOf);
 }

@@ -20,7 +20,7 @@ export function mayBeGone({ isTombstone, committedAtMs }: LastMessage, nowMs: nu
 export class LastMessages {
   readonly #last = new Map<string, LastMessage>();
   /** By producer: the messages of its transaction whose outcome is not committed yet. */
-  readonly #open = new Map<number, readonly LastMessage[]>();
+  readonly #open = new Map<number, LastMessage[]>();
 
   /** Infinite if the outcome of every transaction is committed. */
   get firstOpenOffset(): number {
@@ -36,7 +36,7 @@ export class LastMessages {
     const messages = messagesIn(batch).map(({ key, value, offset }) => {
       return { key: key ?? '', offset, isTombstone: value === null, committedAtMs: Math.floor(nowMs) };
     });
-    if (isTransactional) this.#open.set(producerId, [...(this.#open.get(producerId) ?? []), ...messages]);
+    if (isTransactional) this.#open.getOrInsert(producerId, []).push(...messages);
     else this.#keep(messages);
   }
 

@@ -81,7 +81,7 @@ export function simulateReplication(options: ReplicationOptions): ReplicationRes
     failure = describeFailure(error);
   }
   const { events, faults, traceDigest, ledgers } = world;
-  const committed = [...ledgers.values()].reduce((sum, { endOffset }) => sum + endOffset, 0);
+  const committed = ledgers.values().reduce((sum, { endOffset }) => sum + endOffset, 0);
   return { events, committed, faults, checks, traceDigest, ...(failure === undefined ? {} : { failure }) };
 }
 

@@ -101,9 +101,7 @@ export class ShareGroup {
   }
 
   #ledgerOf(key: PartitionKey): ShareLedger {
-    const known = this.#ledgers.get(key) ?? new ShareLedger(key, this.#lockMs);
-    this.#ledgers.set(key, known);
-    return known;
+    return this.#ledgers.getOrInsertComputed(key, () => new ShareLedger(key, this.#lockMs));
   }
 
   #act(member: Member, { random }: Action): void {

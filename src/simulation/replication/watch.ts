@@ -27,9 +27,7 @@ interface Seen {
 const seenOf = new WeakMap<PartitionLog, Seen>();
 
 export function ledgerOf({ ledgers }: BrokerWorld, key: PartitionKey): Ledger {
-  const known = ledgers.get(key) ?? new Ledger(key);
-  ledgers.set(key, known);
-  return known;
+  return ledgers.getOrInsertComputed(key, () => new Ledger(key));
 }
 
 export function watchReplicas(world: BrokerWorld, instance: Instance, hasFlushed: boolean): void {
@@ -125,15 +123,14 @@ export function recordCommit(world: BrokerWorld, { slot }: Instance, replica: Re
 
 function inspect(log: PartitionLog): Seen {
   const { startOffset, endOffset } = log;
-  const seen = seenOf.get(log) ?? {
+  const seen = seenOf.getOrInsertComputed(log, () => ({
     endOffset: startOffset,
     lastEpoch: -1,
     highWatermark: startOffset,
     agreesTo: 0,
     bytes: 0,
     tombstones: new Set<number>(),
-  };
-  seenOf.set(log, seen);
+  }));
   if (endOffset < seen.endOffset) {
     seen.lastEpoch = log.lastEpoch;
     seen.agreesTo = Math.min(seen.agreesTo, endOffset);

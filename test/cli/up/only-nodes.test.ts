@@ -2,7 +2,7 @@
  * `conclave up --brokers 0`.
  * @long Each case starts processes with clusters.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -117,27 +117,25 @@ test('the check passes, and leaves no broker behind', async () => {
 });
 
 test('the brokers of a data folder do not run, and keep their messages', async () => {
-  const data = mkdtempSync(join(tmpdir(), 'conclave-nodes-'));
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'conclave-nodes-'));
+  const data = temporary.path;
   const withBroker = ['--brokers=1', '--port=0', '--topic=orders', '--data', data];
   const messagesAt = (url: string): string => `${url}/v1/topics/orders/messages`;
-  try {
-    await whileUp(withBroker, async (url) => {
-      const body = JSON.stringify({ messages: [{ value: 'tea' }] });
-      const response = await fetch(messagesAt(url), {
-        method: 'POST',
-        headers: { 'content-type': 'application/json' },
-        body,
-      });
-      assert.ok(response.ok, await response.text());
+
+  await whileUp(withBroker, async (url) => {
+    const body = JSON.stringify({ messages: [{ value: 'tea' }] });
+    const response = await fetch(messagesAt(url), {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body,
     });
-    const { stderr } = await whileUp(['--brokers=0', '--data', data], async (url) =>
-      assert.match(await (await fetch(messagesAt(url))).text(), 'has no brokers'),
-    );
-    assert.match(stderr, 'the metadata has 1 broker, but none runs');
-    await whileUp(withBroker, async (url) => assert.match(await (await fetch(messagesAt(url))).text(), '"tea"'));
-  } finally {
-    rmSync(data, { recursive: true });
-  }
+    assert.ok(response.ok, await response.text());
+  });
+  const { stderr } = await whileUp(['--brokers=0', '--data', data], async (url) =>
+    assert.match(await (await fetch(messagesAt(url))).text(), 'has no brokers'),
+  );
+  assert.match(stderr, 'the metadata has 1 broker, but none runs');
+  await whileUp(withBroker, async (url) => assert.match(await (await fetch(messagesAt(url))).text(), '"tea"'));
 });
 
 test('options that need brokers are refused', async () => {

@@ -2,7 +2,7 @@
  * The errors of a retry under a request id are true, and let a loop end.
  * @long Each test starts a cluster.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -60,30 +60,27 @@ test('a failed retry of an unknown write is unknown too, until it is answered', 
   }));
 
 test('that holds for a real timeout and after a restart, and not for another cluster; a stop ends the loop', async () => {
-  const dataDir = mkdtempSync(join(tmpdir(), 'conclave-retries-'));
-  try {
-    await withCluster('first', { ...BANK, dataDir }, async (cluster) => {
-      await cluster.client(bank).notes();
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'conclave-retries-'));
+  const dataDir = temporary.path;
+  await withCluster('first', { ...BANK, dataDir }, async (cluster) => {
+    await cluster.client(bank).notes();
+    await cluster.node(1).pause();
+    assert.is(await codeOf(deposit(cluster, { timeoutMs: 200 })), 'OutcomeUnknown');
+    await cluster.node(1).resume();
+    await cluster.stop();
+    const { code, message, details } = await errorOf(deposit(cluster));
+    assert.equal([code, details['requestId']], ['Stopped', 'a']);
+    assert.match(message, 'An earlier attempt');
+  });
+  for (const [options, expected] of [
+    [{ ...BANK, dataDir }, 'OutcomeUnknown'],
+    [BANK, 'Timeout'],
+  ] as const)
+    await withCluster('second', options, async (cluster) => {
       await cluster.node(1).pause();
-      assert.is(await codeOf(deposit(cluster, { timeoutMs: 200 })), 'OutcomeUnknown');
+      assert.is(await codeOf(deposit(cluster, { timeoutMs: 50 })), expected);
       await cluster.node(1).resume();
-      await cluster.stop();
-      const { code, message, details } = await errorOf(deposit(cluster));
-      assert.equal([code, details['requestId']], ['Stopped', 'a']);
-      assert.match(message, 'An earlier attempt');
     });
-    for (const [options, expected] of [
-      [{ ...BANK, dataDir }, 'OutcomeUnknown'],
-      [BANK, 'Timeout'],
-    ] as const)
-      await withCluster('second', options, async (cluster) => {
-        await cluster.node(1).pause();
-        assert.is(await codeOf(deposit(cluster, { timeoutMs: 50 })), expected);
-        await cluster.node(1).resume();
-      });
-  } finally {
-    rmSync(dataDir, { recursive: true });
-  }
 });
 
 test.run();

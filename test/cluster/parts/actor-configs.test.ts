@@ -137,8 +137,7 @@ test('a restarted node numbers its ReadIndex requests differently, so that an ol
     toNode.on('message', (posted: NodeToLink | FlatFrame) => {
       const frame = unflatten(posted);
       for (const message of frame.kind === 'frame' ? frame.messages : [])
-        if (message.kind === 'readIndexRequest')
-          ids.set(hello.instanceId, [...(ids.get(hello.instanceId) ?? []), message.id]);
+        if (message.kind === 'readIndexRequest') ids.getOrInsert(hello.instanceId, []).push(message.id);
       toLink.postMessage(posted);
     });
     toLink.on('message', (posted) => toNode.postMessage(posted));

@@ -141,9 +141,8 @@ async function write(clients: Clients, { version, acks, ...given }: Write, state
   const { broker, located } = await locate(clients, given);
   const entries = located.map((entry) => {
     const key = `${entry.producer ?? ''} ${entry.place.join()}`;
-    const earlier = state.sent.get(key) ?? [];
+    const earlier = state.sent.getOrInsert(key, []);
     const producerId = state.producerIds[entry.producer ?? -1];
-    state.sent.set(key, earlier);
     return {
       ...entry,
       earlier,

@@ -55,8 +55,7 @@ export class WatchedTest extends Scenario {
 
   /** Starts a service whose work begins only with the call of the result. */
   async startSlow(): Promise<() => void> {
-    let release = (): void => undefined;
-    const slowUntil = new Promise<void>((resolve) => (release = resolve));
+    const { promise: slowUntil, resolve: release } = Promise.withResolvers<void>();
     await this.start({ slowUntil });
     return release;
   }

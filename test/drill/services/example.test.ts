@@ -4,7 +4,7 @@
  * @proof It runs two whole drills.
  * @quick
  */
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -21,21 +21,15 @@ const blocksIn = (wanted: string): string[] =>
   blocks.filter(({ language }) => language === wanted).map(({ code }) => code);
 
 async function drill(service: string | undefined): Promise<CommandResult> {
-  const folder = mkdtempSync(join(tmpdir(), 'conclave-example-'));
-  try {
-    mkdirSync(join(folder, 'node_modules'));
-    symlinkSync(fileURLToPath(repositoryRoot), join(folder, 'node_modules', 'conclave'));
-    symlinkSync(
-      fileURLToPath(new URL('node_modules/kafkajs', repositoryRoot)),
-      join(folder, 'node_modules', 'kafkajs'),
-    );
-    writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
-    writeFileSync(join(folder, 'orders.js'), must(service, 'the service'));
-    writeFileSync(join(folder, 'orders.test.js'), blocksIn('javascript').join());
-    return await startCommand(['drill', '--', process.execPath, join(folder, 'orders.test.js')], {}, 600_000).ended;
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'conclave-example-'));
+  const folder = temporary.path;
+  mkdirSync(join(folder, 'node_modules'));
+  symlinkSync(fileURLToPath(repositoryRoot), join(folder, 'node_modules', 'conclave'));
+  symlinkSync(fileURLToPath(new URL('node_modules/kafkajs', repositoryRoot)), join(folder, 'node_modules', 'kafkajs'));
+  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+  writeFileSync(join(folder, 'orders.js'), must(service, 'the service'));
+  writeFileSync(join(folder, 'orders.test.js'), blocksIn('javascript').join());
+  return await startCommand(['drill', '--', process.execPath, join(folder, 'orders.test.js')], {}, 600_000).ended;
 }
 
 test('the drill breaks the service as the page shows, and passes the fix', async () => {

@@ -148,9 +148,7 @@ export class BrokerNetwork {
   }
 
   disk(id: number): FaultyDisk {
-    const disk = this.#disks.get(id) ?? new FaultyDisk();
-    this.#disks.set(id, disk);
-    return disk;
+    return this.#disks.getOrInsertComputed(id, () => new FaultyDisk());
   }
 
   /** Ends all brokers without fencing any, as the end of the process does, and starts them after `meanwhile`. */
@@ -259,7 +257,7 @@ export class BrokerNetwork {
   /** Delivers messages and lets time pass until nothing is on its way and nothing new follows. */
   settle(): void {
     for (let ticks = 0, steps = 0; ticks < 8; ticks += 1) {
-      while ([...this.instances.keys()].some((id) => this.step(id))) {
+      while (this.instances.keys().some((id) => this.step(id))) {
         steps += 1;
         if (steps > MAX_STEPS) throw new Error('the brokers never come to rest');
       }

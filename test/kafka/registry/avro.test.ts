@@ -2,7 +2,7 @@
 import avsc from 'avsc';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { decodedJson, parseJson } from '../../../src/base/text/exact-json.ts';
+import { decodedJson, parseExactJson } from '../../../src/base/text/exact-json.ts';
 import { parseAvro } from '../../../src/kafka/registry/formats/avro/parse.ts';
 import { InvalidData, type ParsedSchema } from '../../../src/kafka/registry/formats/format.ts';
 import { validationErrorOf } from './format-checks.ts';
@@ -37,7 +37,7 @@ test('its bytes are those of avsc, for random values of every type', () => {
     const bytes = theirs.toBuffer(theirs.random());
     const decoded = ours.decode(bytes);
     assert.ok(bytes.equals(ours.encode(decoded)));
-    assert.ok(bytes.equals(ours.encode(parseJson(decodedJson(decoded)))));
+    assert.ok(bytes.equals(ours.encode(parseExactJson(decodedJson(decoded)))));
   }
 });
 
@@ -52,7 +52,7 @@ test('longs, decimals and numbers that JSON lacks keep their value', () => {
     }),
   );
   const value = { a: -(2n ** 63n), b: '1.28', c: '-0.05', d: -Infinity };
-  const bytes = schema.encode(parseJson(decodedJson(value)));
+  const bytes = schema.encode(parseExactJson(decodedJson(value)));
   assert.is(Buffer.from(bytes).toString('hex'), 'ffffffffffffffffff01' + '040080' + 'fffffffb' + '000080ff');
   assert.equal(schema.decode(bytes), value);
   assert.throws(() => schema.encode({ ...value, b: 1.281 }), unfit(/^b must be a decimal with at most 2 digits/));

@@ -1,5 +1,5 @@
 /** What each runner must print for `scenarios.cjs`. */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,24 +12,21 @@ const waitLine = source.split('\n').findIndex((line) => line.endsWith('// the li
 
 /** `words`: for Node. `summary`: how the runner counts two failed tests, and the others as passed. */
 export async function checkScenarios(words: readonly string[], summary: RegExp): Promise<void> {
-  const traces = mkdtempSync(join(tmpdir(), 'conclave-traces-'));
-  try {
-    const command = [`CONCLAVE_TRACES=${traces}`, 'NO_COLOR=1', process.execPath, ...words];
-    const output = await runProgram(fileURLToPath(repositoryRoot), 'env', command).then(() => 'it passed', String);
-    const shows = (pattern: RegExp): void => assert.match(output, pattern, `${String(pattern)} is not in:\n${output}`);
-    shows(summary);
-    shows(/the teardown had its cluster/);
-    shows(/ClusterError]?: Timed out .* waiting for a message in topic "bills"; found 0\..*Written: bils/);
-    assert.not.match(output, 'after 4000 ms', 'the wait has ignored the time that its test had used');
-    shows(new RegExp(`scenarios\\.cjs:${waitLine}:`));
-    shows(/what the brokers saw during this test\n+.*Waiting +for 1 message in topic invoices/);
-    shows(/Written +bils: 1 message/);
-    assert.not.match(output, /dist\/(commonjs|library)|src\/launchers/);
-    assert.is(readdirSync(traces).length, 2);
-    for (const file of readdirSync(traces)) shows(new RegExp(`Trace +.*${file}`));
-  } finally {
-    rmSync(traces, { recursive: true });
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'conclave-traces-'));
+  const traces = temporary.path;
+  const command = [`CONCLAVE_TRACES=${traces}`, 'NO_COLOR=1', process.execPath, ...words];
+  const output = await runProgram(fileURLToPath(repositoryRoot), 'env', command).then(() => 'it passed', String);
+  const shows = (pattern: RegExp): void => assert.match(output, pattern, `${String(pattern)} is not in:\n${output}`);
+  shows(summary);
+  shows(/the teardown had its cluster/);
+  shows(/ClusterError]?: Timed out .* waiting for a message in topic "bills"; found 0\..*Written: bils/);
+  assert.not.match(output, 'after 4000 ms', 'the wait has ignored the time that its test had used');
+  shows(new RegExp(`scenarios\\.cjs:${waitLine}:`));
+  shows(/what the brokers saw during this test\n+.*Waiting +for 1 message in topic invoices/);
+  shows(/Written +bils: 1 message/);
+  assert.not.match(output, /dist\/(commonjs|library)|src\/launchers/);
+  assert.is(readdirSync(traces).length, 2);
+  for (const file of readdirSync(traces)) shows(new RegExp(`Trace +.*${file}`));
 }
 
 /** For `raft/scenarios.cjs`. `summary`: how the runner counts one failed test and three that passed. */

@@ -1,5 +1,5 @@
 /** Runs the scenarios in one runner, and compares its journal with the table. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
@@ -14,26 +14,24 @@ export async function checkColumn(
   runner: Runner,
   runScenarios: (run: Run, scratch: string) => Promise<void>,
 ): Promise<string> {
-  const scratch = mkdtempSync(join(tmpdir(), 'conclave-runner-'));
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'conclave-runner-'));
+  const scratch = temporary.path;
   const journal = join(scratch, 'journal.txt');
   let output = '';
   const run: Run = async (folder, command) => {
     const ended = runProgram(folder, 'env', [`SCENARIO_JOURNAL=${journal}`, 'NO_COLOR=1', ...command]);
     output += await ended.then(({ stdout, stderr }) => stdout + stderr, String);
   };
-  try {
-    writeFileSync(journal, '');
-    await runScenarios(run, scratch);
-    const lines = readFileSync(journal, 'utf8').match(/.+/g) ?? [];
-    const faults = Object.entries(TABLE).flatMap(([name, scenario]) => {
-      const looks = lines.map((line) => line.split('\t')).filter(([of]) => of === name);
-      return findFaults(scenario, runner, looks, output).map((fault) => `${name}: ${fault}`);
-    });
-    assert.ok(faults.length === 0, `${output}\n${runner} departs from the table:\n${faults.join('\n')}`);
-    return output;
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
+
+  writeFileSync(journal, '');
+  await runScenarios(run, scratch);
+  const lines = readFileSync(journal, 'utf8').match(/.+/g) ?? [];
+  const faults = Object.entries(TABLE).flatMap(([name, scenario]) => {
+    const looks = lines.map((line) => line.split('\t')).filter(([of]) => of === name);
+    return findFaults(scenario, runner, looks, output).map((fault) => `${name}: ${fault}`);
+  });
+  assert.ok(faults.length === 0, `${output}\n${runner} departs from the table:\n${faults.join('\n')}`);
+  return output;
 }
 
 function findFaults({ sees, absent, refused }: Scenario, runner: Runner, looks: string[][], output: string): string[] {

@@ -144,7 +144,7 @@ uniform('loads differ by one at most where all subscribe alike, and nothing move
       const owning = present.map((memberId) => ({ memberId, topics, owned: first.get(memberId) ?? {} }));
       const second = assignUniform(owning, count1);
       assertBalanced(second);
-      const total = [...second.values()].reduce((sum, each) => sum + loadOf(each), 0);
+      const total = second.values().reduce((sum, each) => sum + loadOf(each), 0);
       const most = Math.ceil(total / present.length);
       const owned = owning.map((each) => loadOf(each.owned)).sort((a, b) => b - a);
       // At best, the members that own the most keep the larger shares.

@@ -18,7 +18,7 @@ export function knownValues(machine: MetadataMachine, random: Random): KnownValu
   const known = new Map<string, unknown[]>();
   const learn = (values: object): void => {
     for (const [name, value] of Object.entries(values)) {
-      if (value !== undefined) known.set(name, [...(known.get(name) ?? []), value]);
+      if (value !== undefined) known.getOrInsert(name, []).push(value);
     }
   };
   const version = dump.version;

@@ -1,5 +1,5 @@
 /** Arguments by name, also across an upgrade on either engine. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -61,17 +61,14 @@ test('wrong names and values are refused, and inherited properties are no argume
   ));
 
 test('a retry may use either form after an upgrade', async () => {
-  const dataDir = mkdtempSync(join(tmpdir(), 'conclave-named-'));
-  try {
-    await withCluster('version 1', { nodes: 1, dataDir, ...V1 }, (runner) =>
-      withService({ name: 'seats', definition: seats, runner }, {}, beforeUpgrade),
-    );
-    await withCluster('version 2', { nodes: 1, dataDir, ...V2 }, (runner) =>
-      withService({ name: 'seats', definition: seats2, runner }, {}, afterUpgrade),
-    );
-  } finally {
-    rmSync(dataDir, { recursive: true });
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'conclave-named-'));
+  const dataDir = temporary.path;
+  await withCluster('version 1', { nodes: 1, dataDir, ...V1 }, (runner) =>
+    withService({ name: 'seats', definition: seats, runner }, {}, beforeUpgrade),
+  );
+  await withCluster('version 2', { nodes: 1, dataDir, ...V2 }, (runner) =>
+    withService({ name: 'seats', definition: seats2, runner }, {}, afterUpgrade),
+  );
 });
 
 withEtcd('the version in force orders the names until the upgrade', async ({ endpoints }) => {

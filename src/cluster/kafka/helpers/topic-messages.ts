@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { types } from 'node:util';
 import type { CopiedMessage } from '../../../kafka/broker/control/copy-records.ts';
 import { invalid } from '../../../base/errors/errors.ts';
-import { parseJson } from '../../../base/text/exact-json.ts';
+import { parseExactJson } from '../../../base/text/exact-json.ts';
 import { printableJson } from '../../../base/text/printable.ts';
 import type { Cursor, Selection } from '../../../kafka/client/collecting.ts';
 import type { ReadMessage } from '../../../kafka/client/reading.ts';
@@ -253,9 +253,7 @@ export function shownMessage<Value>(message: ReadMessage, as: 'text' | 'json' | 
   const { partition, offset, timestamp, key, value } = message;
   const headers = new Map<string, (Uint8Array | null)[]>();
   for (const [name, bytes] of message.headers) {
-    const values = headers.get(name) ?? [];
-    values.push(bytes);
-    headers.set(name, values);
+    headers.getOrInsert(name, []).push(bytes);
   }
   const notText = [...headers].filter(([, values]) => !values.every((bytes) => bytes !== null && isUtf8(bytes)));
   return {
@@ -289,7 +287,7 @@ function decode(
   const text = textOf(value);
   if (as === 'text') return text;
   try {
-    return parseJson(text);
+    return parseExactJson(text);
   } catch {
     throw invalid(`The message at offset ${offset} of partition ${partition} in topic "${topic}" is not JSON.`);
   }

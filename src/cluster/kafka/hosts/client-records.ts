@@ -30,8 +30,7 @@ export class ClientRecords {
       return;
     }
     const { broker, connection, client } = notice;
-    const copy: Copy = this.#copies.get(broker) ?? { open: new Map(), left: new Map() };
-    this.#copies.set(broker, copy);
+    const copy: Copy = this.#copies.getOrInsertComputed(broker, () => ({ open: new Map(), left: new Map() }));
     if (client.leftAt === null) copy.open.set(connection, client);
     else {
       copy.open.delete(connection);

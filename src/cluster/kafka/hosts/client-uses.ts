@@ -103,9 +103,7 @@ export class ClientUses {
   }
 
   get hasClients(): boolean {
-    return (
-      this.#counts.size + this.#dormant.size > 0 || [...this.#disconnected.values()].some((each) => each.mayReconnect)
-    );
+    return this.#counts.size + this.#dormant.size > 0 || this.#disconnected.values().some((each) => each.mayReconnect);
   }
 
   /** Whether a client with this id is connected, or may be about to connect again. */
@@ -141,7 +139,7 @@ export class ClientUses {
 
   /** Whether a member has lost its connection to this group, and has not come back. */
   isGroupCutOff(groupId: string): boolean {
-    return [...this.#dormant.values()].some(({ uses }) => uses.membership.has(groupId));
+    return this.#dormant.values().some(({ uses }) => uses.membership.has(groupId));
   }
 
   /** Whether a client that has been a member of this group is connected, or may be about to connect again. */
@@ -153,7 +151,7 @@ export class ClientUses {
   groupsWithoutMembership(isWanted: (clientId: string) => boolean): string[] {
     const dormant = Array.from(this.#dormant, ([clientId, { uses }]) => ({ clientId, uses }));
     return [...this.#open.values(), ...dormant].flatMap(({ clientId, uses }) =>
-      isWanted(clientId) ? [...uses.group].filter((id) => !uses.membership.has(id)) : [],
+      isWanted(clientId) ? [...uses.group.difference(uses.membership)] : [],
     );
   }
 

@@ -86,7 +86,7 @@ function keepsGroups(
   const { group, transactionalId } = uses.all();
   for (const { groupId } of living) group.add(groupId);
   return (
-    [...groups.keys()].every((id) => group.has(id)) &&
+    groups.keys().every((id) => group.has(id)) &&
     transactions.every((each) => transactionalId.has(each.transactionalId))
   );
 }

@@ -191,7 +191,7 @@ async function awaitAssignments(
   deadline: Deadline,
 ): Promise<boolean> {
   if (repartitioned.size === 0) return false;
-  const isAffected = (group: GroupDescription): boolean => [...topicsOf(group)].some((name) => repartitioned.has(name));
+  const isAffected = (group: GroupDescription): boolean => !topicsOf(group).isDisjointFrom(repartitioned);
   // A consumer keeps its position in a replaced topic until its handler returns.
   const reading = await findReadingGroups(clearing, deadline, isAffected, clearing.waitForCommits);
   const lateGroup = await waitForRejoin(clearing, reading, deadline);

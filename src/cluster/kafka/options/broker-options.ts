@@ -235,8 +235,7 @@ function configsOf(given: unknown = {}): SettingReader[] {
 
 function initialBrokers(options: GivenOptions, configs: readonly SettingReader[], plans: BrokerPlans): BrokerPlan[] {
   const areDescribed =
-    Array.isArray(options.config) ||
-    configs.some(({ texts }) => [...texts.keys()].some((name) => OWN_SETTINGS.test(name)));
+    Array.isArray(options.config) || configs.some(({ texts }) => texts.keys().some((name) => OWN_SETTINGS.test(name)));
   const count = integer(options.count, 'brokers: count', areDescribed ? configs.length : 3, [0, MAX_RUNNING_BROKERS]);
   const ports = listOf('ports', options.ports, count).map((port) =>
     integer(port, 'Each broker port', 0, [0, MAX_PORT]),

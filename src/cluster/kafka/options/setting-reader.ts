@@ -67,7 +67,7 @@ export class SettingReader {
 
   /** The name under which a setting is given for this listener alone. */
   nameFor(listener: string, name: string): string | undefined {
-    return [...this.texts.keys()].find((each) => isForListener(each, listener, name));
+    return this.texts.keys().find((each) => isForListener(each, listener, name));
   }
 }
 

@@ -10,7 +10,7 @@ export function warningsOfUnread(configs: readonly SettingReader[]): string[] {
   for (const name of [...new Set(configs.flatMap(({ left }) => left))].sort()) {
     const here = configs.map(({ texts }) => differenceOf(name, texts.get(name))).find(Boolean);
     if (here === undefined) unneeded.push(name);
-    else byDifference.set(here, [...(byDifference.get(here) ?? []), name]);
+    else byDifference.getOrInsert(here, []).push(name);
   }
   const options = [...new Set(configs.flatMap(({ ignoredJaasOptions }) => [...ignoredJaasOptions]))];
   return [

@@ -32,7 +32,7 @@ export async function nameStuckClients(brokers: BrokerSet, state: IsolationState
 function explainLostCoordinator(brokers: BrokerSet, { known, lastClear }: IsolationState): string[] {
   const uses = brokers.clientUses();
   const stopped = brokers.ids.find((id) => uses.lastStopOf(id) > lastClear.endedAt);
-  const isRebalancing = [...known.groups.values()].some(({ group }) => group.state === 'PreparingRebalance');
+  const isRebalancing = known.groups.values().some(({ group }) => group.state === 'PreparingRebalance');
   if (stopped === undefined || (!isRebalancing && uses.cutOffGroups().length === 0)) return [];
   return [
     `Broker ${stopped} has stopped during this test. If a kafkajs consumer loses its group coordinator, it stalls ` +

@@ -97,7 +97,7 @@ function isAhead({ groups, topics }: KnownMetadata, before: KnownMetadata, { ran
     return found?.partition !== partition || offset > (rangeOf(found)?.written ?? offset);
   };
   const changed = [...groups].filter(([groupId, group]) => group !== before.groups.get(groupId));
-  return changed.some(([, { offsets }]) => [...offsets.values()].some(isBeyond));
+  return changed.some(([, { offsets }]) => offsets.values().some(isBeyond));
 }
 
 /** A snapshot of the consumers that includes all fetches. */

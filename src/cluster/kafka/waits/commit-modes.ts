@@ -98,9 +98,7 @@ export class CommitModes {
   }
 
   #commitModeOf(groupId: string): CommitMode {
-    const commitMode = this.#commitModes.get(groupId) ?? { ...UNKNOWN };
-    this.#commitModes.set(groupId, commitMode);
-    return commitMode;
+    return this.#commitModes.getOrInsertComputed(groupId, () => ({ ...UNKNOWN }));
   }
 }
 

@@ -103,7 +103,7 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
   if (!(await repeatUntil(cluster, deadline, isQuiet, unchangedForMs)))
     return firstOf(lastBusy === null ? busy.map(descriptionOf) : blameReplication(cluster, lastBusy, busy));
   // Tests that wait for a timer fall into step with it, which looks like steady work. A pause shifts the next test.
-  if ([...laggingSince.keys()].some((groupId) => cluster.state.commitModes.mayHaveTimer(groupId))) {
+  if (laggingSince.keys().some((groupId) => cluster.state.commitModes.mayHaveTimer(groupId))) {
     await cluster.sleep(Math.min(NOTICEABLE_MS, remainingMs(deadline)) / 2, deadline);
     cluster.snapshots.invalidate();
   }
@@ -113,8 +113,7 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
 /** Records since when each group has delayed this wait, and warns once of a noticeable delay. */
 function noteLag({ clock, state, warn }: ClusterParts, lags: readonly Uncommitted[], since: Map<string, number>): void {
   for (const { groupId } of lags.map(({ group }) => group)) {
-    const sinceMs = since.get(groupId) ?? clock.now();
-    since.set(groupId, sinceMs);
+    const sinceMs = since.getOrInsertComputed(groupId, () => clock.now());
     if (clock.now() - sinceMs <= NOTICEABLE_MS || state.slowGroups.has(groupId)) continue;
     state.slowGroups.add(groupId);
     warn?.(

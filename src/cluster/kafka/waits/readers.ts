@@ -36,9 +36,7 @@ const subscriptions = new WeakMap<GroupDescription, ReadonlySet<string>>();
 
 /** The topics to which any member subscribes. They are decoded once, since most groups stay as they are. */
 export function topicsOf(group: GroupDescription): ReadonlySet<string> {
-  const topics = subscriptions.get(group) ?? subscriptionOf(group);
-  subscriptions.set(group, topics);
-  return topics;
+  return subscriptions.getOrInsertComputed(group, () => subscriptionOf(group));
 }
 
 /** The groups that read these topics, plus those whose subscriptions cannot be decoded. */

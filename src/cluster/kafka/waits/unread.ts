@@ -38,7 +38,7 @@ export function topicsRead(consumers: Consumers): Set<string> {
 export function findUnread(facts: ReadFacts): BusyReason[] {
   const { consumers } = facts;
   const mayBeUnread = [...facts.ranges].flatMap(([topic, ranges]) =>
-    [...ranges.values()].some((range) => range === null || range.start < range.written) ? topic : [],
+    ranges.values().some((range) => range === null || range.start < range.written) ? topic : [],
   );
   const groups = groupsReading(consumers, mayBeUnread).filter((group) => consumers.presentIn(group).length > 0);
   const readers = new Readers(consumers, groups);

@@ -140,9 +140,10 @@ function nameRefusal(context: RequestContext, name: string): Outcome | null {
   const { release } = context.broker.settings;
   const errorCode = ErrorCode.INVALID_TOPIC_EXCEPTION;
   if (!TOPIC_NAME.test(name)) return { errorCode, errorMessage: invalidName(name, release) };
-  const names =
-    namesByKey.get(image) ?? new Map(image.listTopics().map((topic) => [collisionKey(topic.name), topic.name]));
-  namesByKey.set(image, names);
+  const names = namesByKey.getOrInsertComputed(
+    image,
+    () => new Map(image.listTopics().map((topic) => [collisionKey(topic.name), topic.name])),
+  );
   const existing = names.get(collisionKey(name));
   if (existing === name) return alreadyExists(name);
   if (existing === undefined) return null;

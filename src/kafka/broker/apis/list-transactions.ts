@@ -31,7 +31,7 @@ export const listTransactionsHandler = defineHandler({
     const named = pattern === '' ? null : topicPattern(pattern);
     const states = new Set(stateFilters);
     const producers = new Set(producerIdFilters);
-    const unknownStateFilters = [...states].filter((state) => !STATES.has(state));
+    const unknownStateFilters = [...states.difference(STATES)];
     readTransactions(broker, (errorCode, found) => {
       const now = broker.shell.unixMs();
       const own = found.filter(

@@ -186,8 +186,7 @@ export class PartitionRecords {
     const info = infoOf(this.#broker, named)?.info;
     if (info === undefined || partition < 0 || partition >= info.numPartitions) return undefined;
     const topicId = topicIdOf(info);
-    let entries = this.#topics.get(topicId);
-    if (entries === undefined) this.#topics.set(topicId, (entries = new Map<number, PartitionEntry>()));
+    const entries = this.#topics.getOrInsertComputed(topicId, () => new Map<number, PartitionEntry>());
     let entry = entries.get(partition);
     if (entry === undefined) {
       const key = partitionKey(topicId, partition);

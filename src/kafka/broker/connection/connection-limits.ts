@@ -149,8 +149,7 @@ export class ConnectionLimits implements ConnectionObserver {
       [listener, this.#ofListener(listener, RATE)],
     ] as const) {
       if (rate === MAX_INT) continue;
-      const rateLimiter = this.#paces.get(key) ?? new RateLimiter();
-      this.#paces.set(key, rateLimiter);
+      const rateLimiter = this.#paces.getOrInsertComputed(key, () => new RateLimiter());
       rateLimiter.count(1, rate, at);
       waitMs = Math.max(waitMs, Math.min(MAX_DELAY_MS, rateLimiter.waitMs(rate, at)));
     }

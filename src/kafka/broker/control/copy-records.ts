@@ -48,9 +48,8 @@ export class CopyRecords {
 
   begin(partition: NamedPartition, now: number): void {
     const name = nameOf(partition);
-    const record = this.#records.get(name) ?? { partition, endsAt: 0, steps: [] };
+    const record = this.#records.getOrInsertComputed(name, () => ({ partition, endsAt: 0, steps: [] }));
     record.endsAt = now + RECORD_MS;
-    this.#records.set(name, record);
     this.sample(now);
   }
 

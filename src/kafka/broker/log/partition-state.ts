@@ -130,9 +130,7 @@ type Config = TopicInfo['config'];
 const knownSettings = new WeakMap<Config, ReturnType<typeof readSettings>>();
 
 function settingsOf(config: Config): ReturnType<typeof readSettings> {
-  const settings = knownSettings.get(config) ?? readSettings(config);
-  knownSettings.set(config, settings);
-  return settings;
+  return knownSettings.getOrInsertComputed(config, () => readSettings(config));
 }
 
 function readSettings(config: Config) {

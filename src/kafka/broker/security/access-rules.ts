@@ -101,9 +101,9 @@ export interface Action {
 const known = new WeakMap<ViewImage['settings'], readonly AccessRule[]>();
 
 export function accessRulesIn({ settings }: ViewImage): readonly AccessRule[] {
-  const rules = known.get(settings) ?? [...settings.values()].filter(({ kind }) => kind === 'acl').map(ruleOf);
-  known.set(settings, rules);
-  return rules;
+  return known.getOrInsertComputed(settings, () =>
+    [...settings.values()].filter(({ kind }) => kind === 'acl').map(ruleOf),
+  );
 }
 
 /** Lists the ACLs with Kafka's names instead of its numeric codes, sorted by resource. */

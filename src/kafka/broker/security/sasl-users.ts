@@ -126,8 +126,6 @@ export class SaslUsers {
     const password = this.#passwords.get(user);
     if (password === undefined) return null;
     const id = `${mechanism} ${user}`;
-    const keys = this.#keys.get(id) ?? scramKeys(password, mechanism, this.randomBytes());
-    this.#keys.set(id, keys);
-    return keys;
+    return this.#keys.getOrInsertComputed(id, () => scramKeys(password, mechanism, this.randomBytes()));
   }
 }

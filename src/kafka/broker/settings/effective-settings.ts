@@ -48,14 +48,12 @@ const knownDefaults = new Map<Release, Values>();
 /** The release's defaults. The broker synonym of a former topic setting is that setting's name prefixed with `log.`. */
 function defaultsIn(release: Release): Values {
   const former = [...TOPIC_SETTINGS].filter(([name, { isFormer }]) => isFormer && release.hasTopicSetting(name));
-  const defaults =
-    knownDefaults.get(release) ??
+  return knownDefaults.getOrInsertComputed(release, () =>
     valuesOf([
       ...SETTINGS.map((each) => [each.name, release.formerDefaultOf(each.topic ?? '') ?? each.default] as const),
       ...former.map(([name, setting]) => [`log.${name}`, release.formerDefaultOf(name) ?? setting.default] as const),
-    ]);
-  knownDefaults.set(release, defaults);
-  return defaults;
+    ]),
+  );
 }
 
 export function storedSettings({ settings }: ViewImage, name: string): Values {

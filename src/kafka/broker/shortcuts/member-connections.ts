@@ -79,7 +79,7 @@ export class MemberConnections {
       readers.has(id) && readers.get(id)?.isClosed !== false;
     const fits = (member: Member): boolean =>
       member.clientId === clientId && wanted.every((id) => isUnread(member, id));
-    return [...this.#members.values()].find(fits) ?? null;
+    return this.#members.values().find(fits) ?? null;
   }
 
   /** Call this with each response that has no error. */
@@ -122,9 +122,7 @@ export class MemberConnections {
   }
 
   #groupsOf(connection: MemberConnection): Map<string, number> {
-    const groups = this.#timeouts.get(connection) ?? new Map<string, number>();
-    this.#timeouts.set(connection, groups);
-    return groups;
+    return this.#timeouts.getOrInsertComputed(connection, () => new Map<string, number>());
   }
 
   #announce(

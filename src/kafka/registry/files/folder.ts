@@ -74,7 +74,7 @@ export async function loadFolder(folder: string, send: SendToRegistry, observer:
       const found = loaded.get(target);
       return found === undefined ? [] : [{ name, subject: found.subject, version: found.version }];
     });
-    const lost = [...file.references.values()].find((target) => !loaded.has(target));
+    const lost = file.references.values().find((target) => !loaded.has(target));
     try {
       if (lost === undefined) loaded.set(path, await register(send, subject, { schemaType, schema, references }));
       else leftOut.push(`${path}: it needs ${lost}`);

@@ -126,7 +126,7 @@ function targetsOf(source: Source, sources: readonly Source[], folder: string): 
   const targets = new Map<string, Source>();
   for (const [name, wanted] of source.needs) {
     // An Avro file brings all its types, which must not be defined twice.
-    if (source.schemaType === 'AVRO' && [...targets.values()].some(({ defines }) => defines.has(wanted))) continue;
+    if (source.schemaType === 'AVRO' && targets.values().some(({ defines }) => defines.has(wanted))) continue;
     const beside = pathFrom(source, name);
     const ending = posix.join('/', name);
     const tests: ((each: Source) => boolean)[] = [
@@ -157,7 +157,7 @@ function inOrder(sources: readonly Source[], links: Links, subjects: ReadonlyMap
   const ordered = new Set<Source>();
   const bySubject = new Map<string | undefined, Source[]>();
   for (const source of sources.filter((each) => links.has(each)))
-    bySubject.set(subjects.get(source), [...(bySubject.get(subjects.get(source)) ?? []), source]);
+    bySubject.getOrInsert(subjects.get(source), []).push(source);
   const add = (source: Source): void => {
     if (ordered.has(source)) return;
     begun.add(source);

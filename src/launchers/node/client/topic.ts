@@ -8,7 +8,7 @@ import {
   type NewMessage,
   type TopicMessage,
 } from '../../../cluster/kafka/helpers/topic-messages.ts';
-import { decodedJson, parseJson } from '../../../base/text/exact-json.ts';
+import { decodedJson, parseExactJson } from '../../../base/text/exact-json.ts';
 import {
   TopicCalls,
   type Message,
@@ -71,8 +71,7 @@ function encode(given: unknown, { subject, keySubject }: SendOptions): Record<st
   };
   return readMessages(given, schemas).map((message) => {
     const headers = new Map<string, (string | null)[]>();
-    for (const [name, bytes] of message.headers ?? [])
-      headers.set(name, [...(headers.get(name) ?? []), base64Of(bytes)]);
+    for (const [name, bytes] of message.headers ?? []) headers.getOrInsert(name, []).push(base64Of(bytes));
     return {
       keyBase64: fieldOf(message, 'key'),
       // The raw bytes replace this value, unless the message is a tombstone.
@@ -112,8 +111,8 @@ function decode(message: Message, topic: string, as: NonNullable<MessageOptions[
   return {
     ...shownMessage(read, 'bytes'),
     ...(value !== null && { rawValue: value }),
-    ...(undecodable === undefined ? { value: parseJson(message.value ?? 'null') } : { undecodable }),
-    ...(decodedKey !== undefined && { decodedKey: parseJson(decodedKey) }),
+    ...(undecodable === undefined ? { value: parseExactJson(message.value ?? 'null') } : { undecodable }),
+    ...(decodedKey !== undefined && { decodedKey: parseExactJson(decodedKey) }),
   };
 }
 

@@ -83,7 +83,7 @@ class Client:
             if connection is not None:
                 self._interrupted.append(connection)
             if advice := blocking_advice(caller):
-                vars(interruption).setdefault("__notes__", []).append(advice)
+                interruption.add_note(advice)
             # This drops the frames of the socket.
             interruption.with_traceback(None)
             raise

@@ -6,6 +6,10 @@ import threading
 from collections.abc import Callable, Coroutine
 from typing import Any
 
+# These take long to import, and most suites never need them.
+lazy import asyncio
+lazy from concurrent.futures import Future
+
 __tracebackhide__ = True
 
 
@@ -16,10 +20,6 @@ def awaitable[**Arguments, Result](
 
     @functools.wraps(call)
     async def in_thread(*args: Arguments.args, **options: Arguments.kwargs) -> Result:
-        # These take long to import, and most suites never need them.
-        import asyncio
-        from concurrent.futures import Future
-
         outcome: Future[Result] = Future()
 
         def work() -> None:

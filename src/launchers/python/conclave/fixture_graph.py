@@ -8,7 +8,7 @@ import pytest
 SESSION_FIXTURE = "kafka_session_cluster"
 TEST_FIXTURE = "kafka_cluster"
 
-Definitions = Mapping[str, Sequence["pytest.FixtureDef[Any]"]]
+type Definitions = Mapping[str, Sequence[pytest.FixtureDef[Any]]]
 """The fixture definitions by name, with the overriding one last."""
 
 

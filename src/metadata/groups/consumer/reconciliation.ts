@@ -119,12 +119,7 @@ const known = new WeakMap<MemberList, Owners>();
 
 /** Whether no member but this one has the partition, or still has to give it up. */
 export function freeFor(members: MemberList, memberId: string): Holds {
-  let owners = known.get(members);
-  if (owners === undefined) {
-    owners = ownersOf(members);
-    known.set(members, owners);
-  }
-  const byTopic = owners;
+  const byTopic = known.getOrInsertComputed(members, ownersOf);
   return (topic, partition) => {
     const owner = byTopic.get(topic)?.get(partition);
     return owner === undefined || owner === memberId;
@@ -137,8 +132,7 @@ function ownersOf(members: Iterable<GroupMember>): Owners {
     if (consumer === undefined) continue;
     for (const held of [consumer.assigned, consumer.revoking]) {
       for (const [topic, partitions] of Object.entries(held)) {
-        const byPartition = owners.get(topic) ?? new Map<number, string>();
-        owners.set(topic, byPartition);
+        const byPartition = owners.getOrInsertComputed(topic, () => new Map<number, string>());
         for (const partition of partitions) byPartition.set(partition, memberId);
       }
     }

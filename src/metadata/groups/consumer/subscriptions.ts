@@ -48,9 +48,7 @@ function matchedBy({ names, patterns, matched }: Wanted, image: ReadableImage): 
       .filter(({ name }) => !names.has(name) && patterns.some((pattern) => pattern.matches(name)))
       .map(subscribed);
   if (isDraft(image)) return search();
-  const topics = matched.get(image.topics) ?? search();
-  matched.set(image.topics, topics);
-  return topics;
+  return matched.getOrInsertComputed(image.topics, search);
 }
 
 function wantedBy(members: MemberList, rules: number): Wanted {

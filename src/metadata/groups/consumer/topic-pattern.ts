@@ -99,8 +99,7 @@ class Automaton implements TopicPattern {
       this.#sets.clear();
       this.#start.after.clear();
     }
-    const after = this.#sets.get(key) ?? { places, isInWord, after: new Map<number, StepSet>() };
-    this.#sets.set(key, after);
+    const after = this.#sets.getOrInsertComputed(key, () => ({ places, isInWord, after: new Map<number, StepSet>() }));
     set.after.set(character, after);
     return after;
   }

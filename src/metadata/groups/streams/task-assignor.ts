@@ -44,8 +44,7 @@ export function assignTasks(workers: readonly Worker[], demand: Demand): Map<str
 function seatsOf(workers: readonly Worker[]): Slot[] {
   const processes = new Map<string, Slot['process']>();
   return workers.map((worker) => {
-    const process = processes.get(worker.processId) ?? { members: 0, tasks: 0 };
-    processes.set(worker.processId, process);
+    const process = processes.getOrInsertComputed(worker.processId, () => ({ members: 0, tasks: 0 }));
     process.members += 1;
     return { ...worker, tasks: [], process };
   });

@@ -98,7 +98,7 @@ export function say(stage: Stage, line: string): void {
 export function act(stage: Stage, id: number, ...inputs: readonly Input[]): void {
   if (stage.writing.has(id)) {
     say(stage, `${stage.indent}${id} is writing: this waits`);
-    stage.inboxes.set(id, [...(stage.inboxes.get(id) ?? []), ...inputs]);
+    stage.inboxes.getOrInsert(id, []).push(...inputs);
   } else {
     proceed(stage, id, performTurn(nodeOf(stage.network, id).state, inputs));
   }

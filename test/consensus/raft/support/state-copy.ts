@@ -2,7 +2,6 @@
  * A hand-written deep copy of the state, since structuredClone takes a hundred times as long, and a canonical form for
  * hashing, in which states that behave alike are equal. A test over every field proves both complete.
  */
-import { must } from '../../../../src/base/errors/assert.ts';
 import { payloadAt, type EntryRun } from '../../../../src/consensus/raft/entries.ts';
 import type { Member } from '../../../../src/consensus/raft/messages.ts';
 import type { Progress } from '../../../../src/consensus/raft/progress.ts';
@@ -130,8 +129,7 @@ class Canonicalizer {
 
   /** Numbers request ids in the order in which they first appear. */
   #request(id: number): number {
-    if (!this.#requests.has(id)) this.#requests.set(id, this.#requests.size);
-    return must(this.#requests.get(id), `request ${id}`);
+    return this.#requests.getOrInsert(id, this.#requests.size);
   }
 }
 

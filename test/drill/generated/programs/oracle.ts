@@ -1,5 +1,5 @@
 /** Runs `conclave drill --fail-on harm` on the programs of a plan, and checks each verdict by their output. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -27,23 +27,20 @@ interface Truth {
 }
 
 export async function checkPrograms(plan: ProgramPlan, only = faultsOf(plan)): Promise<Checked[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'conclave-generated-'));
-  try {
-    const { results } = await drill(plan, only, folder);
-    const reached = results.filter(({ outcome }) => outcome !== 'not-reached');
-    return reached.map((result) => {
-      const truths = outputsOf(result, folder).map(truthIn);
-      return {
-        name: `seed ${plan.seed}, ${result.id}`,
-        kind: kindOf(result, truths),
-        checked: 0,
-        errors: errorsOf(plan, result, truths),
-        lines: [JSON.stringify(plan), `${result.outcome}, permitted: ${result.permitted}`, ...result.evidence],
-      };
-    });
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'conclave-generated-'));
+  const folder = temporary.path;
+  const { results } = await drill(plan, only, folder);
+  const reached = results.filter(({ outcome }) => outcome !== 'not-reached');
+  return reached.map((result) => {
+    const truths = outputsOf(result, folder).map(truthIn);
+    return {
+      name: `seed ${plan.seed}, ${result.id}`,
+      kind: kindOf(result, truths),
+      checked: 0,
+      errors: errorsOf(plan, result, truths),
+      lines: [JSON.stringify(plan), `${result.outcome}, permitted: ${result.permitted}`, ...result.evidence],
+    };
+  });
 }
 
 function faultsOf({ isStarted }: ProgramPlan): string[] {

@@ -1,5 +1,5 @@
 /** Renames a private part in a copy of a runner or of its launcher, and expects an error with the runner's version. */
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempDisposableSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
@@ -36,26 +36,24 @@ test('last', () => {});
 
 /** The tests must pass without a change, and fail with each one. */
 export async function checkRenamings(runner: RunnerUnderTest, renamings: readonly Renaming[]): Promise<void> {
-  const scratch = mkdtempSync(join(tmpdir(), 'conclave-changed-'));
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'conclave-changed-'));
+  const scratch = temporary.path;
   const folder = join(scratch, 'project');
   const [program, ...words] = runner.command;
   const run = (): Promise<string> => runProgram(folder, program, words).then(() => 'The tests passed.', String);
-  try {
-    // The copy of Conclave finds its dependencies here.
-    symlinkSync(inRepository('node_modules'), join(scratch, 'node_modules'));
-    writeProject(folder, runner);
-    assert.is(await run(), 'The tests passed.');
-    const unnoticed: string[] = [];
-    for (const renaming of renamings) {
-      const undo = rename(join(folder, 'node_modules'), renaming);
-      const output = await run().finally(undo);
-      if (!output.includes(`Conclave cannot isolate tests in ${runner.name}`))
-        unnoticed.push(`${renaming[1]}: ${output}`);
-    }
-    assert.equal(unnoticed, []);
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
+
+  // The copy of Conclave finds its dependencies here.
+  symlinkSync(inRepository('node_modules'), join(scratch, 'node_modules'));
+  writeProject(folder, runner);
+  assert.is(await run(), 'The tests passed.');
+  const unnoticed: string[] = [];
+  for (const renaming of renamings) {
+    const undo = rename(join(folder, 'node_modules'), renaming);
+    const output = await run().finally(undo);
+    if (!output.includes(`Conclave cannot isolate tests in ${runner.name}`))
+      unnoticed.push(`${renaming[1]}: ${output}`);
   }
+  assert.equal(unnoticed, []);
 }
 
 function writeProject(folder: string, { launcher, home }: RunnerUnderTest): void {

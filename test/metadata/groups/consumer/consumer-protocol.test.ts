@@ -248,8 +248,10 @@ test('whatever members do, each partition ends with exactly one of them', async 
       const members = new Map<string, Member>();
       let partitions = 4;
       for (const { name, act } of steps) {
-        const member = members.get(name) ?? new Member(metadata, name, { topics: ['orders', 'none'] });
-        members.set(name, member);
+        const member = members.getOrInsertComputed(
+          name,
+          () => new Member(metadata, name, { topics: ['orders', 'none'] }),
+        );
         if (act === 'grow') metadata.accept('add_partitions', { topic: 'orders', total: (partitions += 1) });
         else if (act !== 'leave' && act !== 'fence') goOn(member, act);
         else if (member.epoch === 0) member.follow();

@@ -33,8 +33,7 @@ class Resolution {
       throw new Undecidable('the schemas have too many types to compare');
     }
     if (!isNamed(reader) || !isNamed(writer)) return this.#resolve(reader, writer, path).slice(0, MAX_REPORTED);
-    const results = this.#results.get(reader) ?? new Map<AvroType, Found>();
-    this.#results.set(reader, results);
+    const results = this.#results.getOrInsertComputed(reader, () => new Map<AvroType, Found>());
     if (!results.has(writer)) {
       results.set(writer, []);
       this.#depth += 1;

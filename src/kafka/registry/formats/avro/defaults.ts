@@ -1,5 +1,5 @@
 /** The defaults of fields: whether they have their types, and how Java spells their numbers. */
-import { parseJson } from '../../../../base/text/exact-json.ts';
+import { parseExactJson } from '../../../../base/text/exact-json.ts';
 import type { ValidationError } from '../format.ts';
 import { isFields, Numeral, type Json } from '../json-text.ts';
 import { MAX_DEPTH } from '../limits.ts';
@@ -44,8 +44,7 @@ function createValidator(isExact: boolean): Fits {
   const known = new Map<unknown, Map<AvroType, boolean>>();
   let depth = 0;
   const fits: Fits = (type, value) => {
-    const verdicts = known.get(value) ?? new Map<AvroType, boolean>();
-    known.set(value, verdicts);
+    const verdicts = known.getOrInsertComputed(value, () => new Map<AvroType, boolean>());
     if (!verdicts.has(type) && depth < 5 * MAX_DEPTH) {
       // A default that needs itself would have no end.
       verdicts.set(type, false);
@@ -62,8 +61,7 @@ function createValidator(isExact: boolean): Fits {
 function fitsParts(type: AvroType, value: Json | undefined, fits: Fits): boolean | undefined {
   if (type.typeName === 'union') return type.types.some((branch) => fits(branch, value));
   if (type.typeName === 'array') return Array.isArray(value) && value.every((item) => fits(type.itemsType, item));
-  if (type.typeName === 'map')
-    return isFields(value) && [...value.values()].every((item) => fits(type.valuesType, item));
+  if (type.typeName === 'map') return isFields(value) && value.values().every((item) => fits(type.valuesType, item));
   if (type.typeName !== 'record') return undefined;
   return (
     isFields(value) &&
@@ -75,7 +73,7 @@ function fitsSimple(type: AvroType, value: Json | undefined, isExact: boolean): 
   const { typeName } = type;
   if (isFloating(type)) return value instanceof Numeral || (!isExact && NOT_FINITE.includes(value));
   if (typeName === 'int' || typeName === 'long')
-    return value instanceof Numeral && (value.isInteger || !isExact) && isInteger(parseJson(value.text), typeName);
+    return value instanceof Numeral && (value.isInteger || !isExact) && isInteger(parseExactJson(value.text), typeName);
   return typeName === 'null' ? value === null : typeof value === (typeName === 'boolean' ? typeName : 'string');
 }
 

@@ -1,5 +1,5 @@
 /** Writes an Avro schema as Confluent's registry stores it, and as the keys by which schemas are compared. */
-import { parseJson, writeJson } from '../../../../base/text/exact-json.ts';
+import { parseExactJson, writeJson } from '../../../../base/text/exact-json.ts';
 import { InvalidSchema } from '../format.ts';
 import { isFields, Numeral, printJson, sortKeys, type Json, type Fields } from '../json-text.ts';
 import { MAX_DEPTH } from '../limits.ts';
@@ -20,7 +20,7 @@ const LOGICAL_TYPES =
 const spellAsJava = (number: Numeral): string => (number.isInteger ? number.text : spellDouble(number.value));
 /** `1.0` and `1` become the same. */
 const spellByValue = ({ text, value }: Numeral): string =>
-  Number.isFinite(value) ? writeJson(parseJson(text)) : `"${value}"`;
+  Number.isFinite(value) ? writeJson(parseExactJson(text)) : `"${value}"`;
 
 /** `known`: the types that are only named. */
 export function writeSchema(root: AvroType, known: Iterable<string>, form: 'stored' | 'normalized'): string {

@@ -146,7 +146,7 @@ function compareDependencies({ writer, reader, comparer }: Pair): Findings {
     comparer.spend(1 + (written.size + needed.size) / 10);
     const added = list.find((other) => !written.has(other));
     if (added === undefined) return [];
-    const change = [...written].every((other) => needed.has(other)) ? 'EXTENDED' : 'CHANGED';
+    const change = written.isSubsetOf(needed) ? 'EXTENDED' : 'CHANGED';
     const text = `only the reader requires ${quote(added)} together with ${quote(name)}`;
     return finding(`DEPENDENCY_ARRAY_${written.size === 0 ? 'ADDED' : change}`, reader, text);
   });

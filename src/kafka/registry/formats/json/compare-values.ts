@@ -31,7 +31,7 @@ export function compareEnums({ writer, reader, comparer }: Pair): Findings {
   if (lost === undefined) return [];
   if (reader.kind === 'unknown')
     return finding('TYPE_CHANGED', reader, `the reader does not refer to ${lost.slice(0, 200)}`);
-  const errorType = [...allowed].every((key) => written.has(key)) ? 'ENUM_ARRAY_NARROWED' : 'ENUM_ARRAY_CHANGED';
+  const errorType = allowed.isSubsetOf(written) ? 'ENUM_ARRAY_NARROWED' : 'ENUM_ARRAY_CHANGED';
   return finding(errorType, reader, `the reader lacks the writer's value ${lost.slice(0, 100)}`);
 }
 

@@ -106,9 +106,7 @@ class Comparison {
   /** The shape's parts, keyed by their text so that equal parts count once. */
   #partsOf(shape: Shape): ReadonlyMap<string, Shape> {
     const keyOf = ({ source, kind }: Shape): string => kind + printJson(new Map(source), { isSorted: true });
-    const parts = this.#distinct.get(shape) ?? new Map(shape.parts?.map((part) => [keyOf(part), part]));
-    this.#distinct.set(shape, parts);
-    return parts;
+    return this.#distinct.getOrInsertComputed(shape, () => new Map(shape.parts?.map((part) => [keyOf(part), part])));
   }
 
   /** The size of the largest matching, by Kuhn's algorithm. Parts that kept their text are tried first. */

@@ -169,10 +169,9 @@ const splits = new WeakMap<Rule, readonly Rule[]>();
 
 /** A rule with several types has one branch for each. They are kept, so that a cycle meets the same pair again. */
 function splitTypes(rule: Rule): readonly Rule[] | undefined {
-  if (rule.type === undefined || rule.type.length === 1) return undefined;
-  const branches = splits.get(rule) ?? rule.type.map((type) => ({ ...rule, type: [type] }));
-  splits.set(rule, branches);
-  return branches;
+  const types = rule.type;
+  if (types === undefined || types.length === 1) return undefined;
+  return splits.getOrInsertComputed(rule, () => types.map((type) => ({ ...rule, type: [type] })));
 }
 
 function typeOf(value: unknown): string {

@@ -11,8 +11,7 @@ export class PairMap<Part, Value> {
   }
 
   set(first: Part, second: Part, value: Value | undefined): void {
-    const row = this.#rows.get(first) ?? new Map<Part, Value | undefined>();
-    this.#rows.set(first, row.set(second, value));
+    this.#rows.getOrInsertComputed(first, () => new Map<Part, Value | undefined>()).set(second, value);
   }
 }
 

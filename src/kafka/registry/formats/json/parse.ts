@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { Validator, type OutputUnit, type SchemaObject } from '@cfworker/json-schema';
 import { must } from '../../../../base/errors/assert.ts';
-import { parseJson, writeJson } from '../../../../base/text/exact-json.ts';
+import { parseExactJson, writeJson } from '../../../../base/text/exact-json.ts';
 import { Undecidable, InvalidData } from '../format.ts';
 import type { ValidationError, Incompatibility, ParsedSchema, SchemaSource } from '../format.ts';
 import { findExcess, isFields, Numeral, printJson, readJson, type Json } from '../json-text.ts';
@@ -24,7 +24,7 @@ export function parseJsonSchema({ schema, resolved }: SchemaSource): ParsedSchem
   const plain = (json: Json): unknown => toPlain(json, copies);
   const targets = new Map([...shapes.targets].map(([holder, target]) => [plain(holder), plain(target)]));
   const compiled = compile(plain(root), new Map([...documents].map(([name, json]) => [name, plain(json)])), targets);
-  const hasPatterns = [...copies.keys()].some((json) => isFields(json) && json.has('patternProperties'));
+  const hasPatterns = copies.keys().some((json) => isFields(json) && json.has('patternProperties'));
   return new JsonSchema(printJson(root, { spell: spellDecimal }), shapes, compiled, hasPatterns);
 }
 
@@ -33,9 +33,9 @@ function toPlain(json: Json, copies: Map<Json, unknown>): unknown {
   if (json instanceof Numeral) return json.value;
   if (Array.isArray(json)) return json.map((item) => toPlain(item, copies));
   if (!isFields(json)) return json;
-  if (!copies.has(json))
-    copies.set(json, Object.fromEntries([...json].map(([key, member]) => [key, toPlain(member, copies)])));
-  return copies.get(json);
+  return copies.getOrInsertComputed(json, () =>
+    Object.fromEntries([...json].map(([key, member]) => [key, toPlain(member, copies)])),
+  );
 }
 
 /** As Java's `BigDecimal` writes it: all digits stay, and an exponent only where zeros would be added or are many. */
@@ -142,7 +142,7 @@ class JsonSchema implements ParsedSchema {
   decode(bytes: Uint8Array): unknown {
     if (!isUtf8(bytes)) throw new InvalidData('the bytes are not JSON: they are not UTF-8');
     const text = withinLimits(Buffer.from(bytes).toString());
-    return asUnfit('the bytes are not JSON: ', () => parseJson(text));
+    return asUnfit('the bytes are not JSON: ', () => parseExactJson(text));
   }
 }
 

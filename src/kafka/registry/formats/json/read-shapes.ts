@@ -124,10 +124,9 @@ class ShapeReader {
       this.#refusals.push(`${path} must be a schema: an object, true or false`);
       return { kind: 'any', path, source: new Map() };
     }
-    const shape =
-      this.#shapes.get(schema) ?? this.#readObject(schema, must(this.#locator.places.get(schema), 'a place'));
-    this.#shapes.set(schema, shape);
-    return shape;
+    return this.#shapes.getOrInsertComputed(schema, () =>
+      this.#readObject(schema, must(this.#locator.places.get(schema), 'a place')),
+    );
   }
 
   #readObject(schema: Fields, place: Place): Shape {
@@ -287,7 +286,7 @@ class ShapeReader {
     if (keyword !== 'properties' && keyword !== 'patternProperties') return undefined;
     const named = this.#readNamed(entry);
     this.#expect(
-      keyword === 'properties' || [...named.keys()].every(isJavaPattern),
+      keyword === 'properties' || named.keys().every(isJavaPattern),
       entry,
       'an object whose keys are Java regular expressions',
     );

@@ -50,9 +50,7 @@ export class Sameness {
   }
 
   #outlineOf(rule: Rule): Outline {
-    const outline = this.#outlines.get(rule) ?? outlineOf(rule);
-    this.#outlines.set(rule, outline);
-    return outline;
+    return this.#outlines.getOrInsertComputed(rule, () => outlineOf(rule));
   }
 }
 

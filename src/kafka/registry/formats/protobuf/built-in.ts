@@ -155,9 +155,7 @@ const files = new Map<string, ProtoFile>();
 
 export function findBuiltIn(path: string): ProtoFile | undefined {
   if (!BUILT_IN_PATHS.includes(path)) return undefined;
-  const file = files.get(path) ?? readText(textOf(path)).file;
-  files.set(path, file);
-  return file;
+  return files.getOrInsertComputed(path, () => readText(textOf(path)).file);
 }
 
 function textOf(path: string): string {

@@ -2,7 +2,7 @@
  * A key that ignores what earlier releases of this registry did not keep as it was written: how ranges and extensions
  * are grouped, whether a map is folded, and the order and spelling of options and imports.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { encodeDescriptor } from './descriptor.ts';
 import { extensionsOf, sortBy, splitName, type OptionValue } from './file.ts';
 import type { LinkedFile } from './link.ts';
@@ -10,7 +10,7 @@ import { isQuoted, quote, readFloat, readInteger, unquote } from './literals.ts'
 import type { Scope } from './scope.ts';
 import { toDescriptor, type WriteOptions } from './to-descriptor.ts';
 
-const digest = (text: string): string => createHash('sha256').update(text).digest('base64');
+const digest = (text: string): string => hash('sha256', text, 'base64');
 
 export function likenessOf(linked: LinkedFile): string {
   const imports = sortBy(linked.file.imports, ({ path }) => path);

@@ -85,10 +85,9 @@ function toObject(type: MessageType, braces: OptionValue, scope: Scope): Record<
     const extension = name.startsWith('[') ? scope.findExtension(name.slice(1, -1)) : undefined;
     const field = type.byName.get(extension === undefined ? name : `[${extension.fullName}]`);
     if (field === undefined) throw new InvalidData();
-    const values = given.get(field) ?? [];
+    const values = given.getOrInsert(field, []);
     for (const item of itemsOf(value))
       values.push(field.type.kind === 'message' ? toObject(field.type, item, scope) : fromLiteral(field.type, item));
-    given.set(field, values);
   }
   return Object.fromEntries([...given].map(([field, values]) => [field.name, combine(field, values)]));
 }

@@ -24,11 +24,10 @@ export class Scope {
 
   /** Creates the scope if it is new. Several files can declare the same package, and even the same type. */
   enter(name: string): Scope {
-    return (name === '' ? [] : name.split('.')).reduce<Scope>((outer, part) => {
-      const inner = outer.#children.get(part) ?? new Scope(outer, part);
-      outer.#children.set(part, inner);
-      return inner;
-    }, this);
+    return (name === '' ? [] : name.split('.')).reduce<Scope>(
+      (outer, part) => outer.#children.getOrInsertComputed(part, () => new Scope(outer, part)),
+      this,
+    );
   }
 
   findType(name: string): MessageType | EnumType | undefined {

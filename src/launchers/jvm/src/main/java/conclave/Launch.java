@@ -106,14 +106,12 @@ final class Launch {
   }
 
   private static void inBackground(String name, Reading reading) {
-    var thread = new Thread(() -> {
+    Thread.ofPlatform().daemon().name(name).start(() -> {
       try {
         reading.run();
       } catch (IOException error) {
         // What it reads was closed.
       }
-    }, name);
-    thread.setDaemon(true);
-    thread.start();
+    });
   }
 }

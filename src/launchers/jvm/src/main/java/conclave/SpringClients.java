@@ -91,9 +91,7 @@ final class SpringClients {
   }
 
   private static void startThread(Runnable task) {
-    var thread = new Thread(task, "conclave stop");
-    thread.setDaemon(true);
-    thread.start();
+    Thread.ofPlatform().daemon().name("conclave stop").start(task);
   }
 
   /** A client that fails must not keep the others from running, or fail tests that do not need it. */
