@@ -363,4 +363,10 @@ test('a failure is called permitted only if it does not fail the drill', () => {
   assert.match(textOf('harm'), 'permitted duplicates');
 });
 
+test('a password of JAAS is a secret with its escapes and without, and in single quotes', () => {
+  const KAFKA_JAAS = String.raw`Module required user_a="one\"two" user_b = 'three four' malformed`;
+  const input = { config: { settings: [] }, security: {} };
+  assert.equal(secretsOf(input, null, { KAFKA_JAAS }), [String.raw`one\"two`, 'one"two', 'three four']);
+});
+
 test.run();

@@ -1,4 +1,5 @@
 /** Keeps passwords out of reports and replay commands, which end up in the logs and artifacts of CI. */
+import { findPasswords } from '../../kafka/client/jaas-config.ts';
 import type { UpConfig } from '../up/up-config.ts';
 import type { Security } from '../up/broker-security.ts';
 
@@ -45,6 +46,7 @@ const ASSIGNMENTS: readonly RegExp[] = [
 const MENTIONS = new RegExp(`${SECRET}|key|pass|authorization`, 'i');
 /** Matches Go struct fields such as franz-go's `Pass:`. It is case-sensitive, since Go's tests print `PASS: `. */
 const IN_GO = /(Pass(?:word)?:)()("?)[^\s"}]+\3/g;
+/** Output has only pieces of JAAS, often within a JSON string, so its reader cannot take them. */
 const IN_JAAS = /(\buser_[\w.-]{1,99}=)(\\?")[^"]{0,999}?\2/g;
 const IN_URL = /(:\/\/[^\s/:@]*:)[^\s/@]+@/g;
 /**
@@ -82,12 +84,7 @@ export function secretsOf(
   const named = [...config.settings, environment].flatMap((values) => Object.entries(values));
   const found = named.flatMap(([name, value = '']) => [
     ...((SECRET_NAME.test(name) || name.endsWith('_PASS')) && !/^(\d{1,4}|true|false)$/i.test(value) ? [value] : []),
-    ...(/jaas/i.test(name)
-      ? Array.from(
-          value.matchAll(/(?:password"?|user_\S+?)\s*=\s*(?:"([^"]*)"|([^\s;]+))/gi),
-          (match) => match[1] ?? match[2] ?? '',
-        )
-      : []),
+    ...(/jaas/i.test(name) ? findPasswords(value) : []),
   ]);
   return [...found, ...Object.values(security.sasl?.users ?? {}), token ?? ''].filter(
     ({ length }) => length >= MIN_LENGTH,

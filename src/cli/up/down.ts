@@ -7,7 +7,7 @@ import { printable } from '../../base/text/printable.ts';
 import type { DownRequest } from './detach-command.ts';
 import { listDetached, onlyRunning, reach, removeFiles, type Detached } from './detached-files.ts';
 import { CommandError, ExitCode, remark, usageError } from '../errors.ts';
-import { connect } from '../remote/remote.ts';
+import { connect, ServiceError } from '../remote/remote.ts';
 import { formatDuration } from '../output/tables.ts';
 import type { Terminal } from '../output/terminal.ts';
 import { packageVersion } from '../../base/versions/package-version.ts';
@@ -88,7 +88,7 @@ async function refuseForeground({ url, token }: DownRequest, { interrupt }: Term
   const remote = connect({ url, token, interrupt, version: packageVersion(), timeoutMs: PROBE_MS });
   const isThere = await remote.get('/health').then(
     () => true,
-    (error: unknown) => String(error).includes('Unauthorized:'),
+    (error: unknown) => error instanceof ServiceError && error.code === 'Unauthorized',
   );
   if (!isThere) return;
   const advice = 'Stop it where it runs, with Ctrl-C or SIGTERM.';

@@ -11,9 +11,6 @@ const ENDLESS_WATCH: AsyncIterableIterator<never> = {
   [Symbol.asyncIterator]: () => ENDLESS_WATCH,
 };
 
-/** Such methods of the cluster return objects whose own methods make calls. */
-const OPENERS = new Set<PropertyKey>(['store', 'client', 'watch', 'node', 'link', 'topic', 'broker']);
-
 export function createRunHandle(cluster: Cluster, hasEnded: () => boolean): Cluster {
   function guard<Target extends object>(target: Target): Target {
     const methods = new WeakMap<object, unknown>();
@@ -35,7 +32,9 @@ export function createRunHandle(cluster: Cluster, hasEnded: () => boolean): Clus
     try {
       const result = method();
       if (types.isPromise(result)) return untilEnd(result);
-      return isOfCluster && OPENERS.has(name) ? guard(result as object) : guardIfOpen(result);
+      // What the cluster returns at once is a list of data, or a handle whose own methods make calls.
+      const isHandle = isOfCluster && typeof result === 'object' && result !== null && !Array.isArray(result);
+      return isHandle ? guard(result) : guardIfOpen(result);
     } catch (error) {
       if (hasEnded() && name === 'watch') return ENDLESS_WATCH;
       throw error;

@@ -47,6 +47,14 @@ export function optionsOf(modules: readonly LoginModule[]): Map<string, string> 
   return new Map(modules.flatMap(({ options }) => [...options]));
 }
 
+/** Each password as it is written and as it is meant. The text may be malformed, or have JAAS only as a part. */
+export function findPasswords(text: string): string[] {
+  const options = new RegExp(String.raw`(?:password["']?|user_\S+?)\s*=\s*(?:(${QUOTED.source})|([^\s;]+))`, 'gi');
+  return [...text.matchAll(options)].flatMap(([, quoted, bare = '']) =>
+    quoted === undefined ? [bare] : [...new Set([quoted.slice(1, -1), unescaped(quoted.slice(1, -1))])],
+  );
+}
+
 /** Writes options as a login module, which may follow any other text without sections. */
 export function writeJaas(options: Iterable<readonly [name: string, value: string]>): string {
   const quoted = (text: string): string => `"${text.replace(/["\\\r\n]/g, '\\$&')}"`;

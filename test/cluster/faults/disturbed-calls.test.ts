@@ -177,4 +177,13 @@ test('a wrong name or combination is refused', async () => {
   });
 });
 
+test('an injected error counts as a failed write only if it has hit a write', () =>
+  withCluster('counted', STORE, async (cluster) => {
+    const store = cluster.store();
+    await cluster.disturbCalls({ calls: ['listBrokers', 'registerBroker'], error: 'Overloaded', count: 2 });
+    assert.is(await codeOf(store.listBrokers()), 'Overloaded');
+    assert.is(await codeOf(store.registerBroker(brokerOf(1))), 'Overloaded');
+    assert.equal((await cluster.metrics()).client.writesFailed, { Overloaded: 1 });
+  }));
+
 test.run();

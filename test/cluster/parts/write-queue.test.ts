@@ -23,4 +23,13 @@ test('the writes behind a delayed one keep their order, and a new one does not v
   assert.ok(visits < 10 * count, `${visits} visits`);
 });
 
+test('a late write waits for the next write, and is then sent at once, before that one', () => {
+  const queue = new WriteQueue();
+  const sent: string[] = [];
+  queue.add({ isLate: true, isReady: false, send: () => sent.push('late') });
+  assert.equal(sent, []);
+  queue.add({ isLate: false, isReady: true, send: () => sent.push('next') });
+  assert.equal(sent, ['late', 'next']);
+});
+
 test.run();

@@ -4,6 +4,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { readRegistrations, restoreRegistrations } from '../../../src/service/isolation/registered-brokers.ts';
 import { withCluster } from '../../support/clusters.ts';
 import { ask, withService } from '../../support/service/service.ts';
 
@@ -31,5 +32,16 @@ test("the brokers of a set-up end with its scope, also if that is the cluster's 
       assert.equal(await idsInNextTest(), []);
     }),
   ));
+
+test('a broker that a test has changed is restored, but only an unregistered one counts as missing', () =>
+  withCluster('missing', { nodes: 1, proposalTimeoutMs: 60_000 }, async (cluster) => {
+    const store = cluster.store();
+    for (const id of [1, 2]) await store.registerBroker({ id, addr: 'first:9092' });
+    const kept = await readRegistrations(cluster, store);
+    await store.updateBroker(1, { addr: 'changed:9092' });
+    await store.unregisterBroker(2);
+    assert.equal(await restoreRegistrations(cluster, store, kept), [2]);
+    assert.equal(await readRegistrations(cluster, store), kept);
+  }));
 
 test.run();

@@ -68,16 +68,10 @@ function FaultForm({ selection: { from, to }, directions }: FaultFormProps): JSX
     setOneWay(isBoth ? {} : forBoth);
     setTyped((now) => (now === typed ? {} : now));
   };
-  const button = (text: string, request: () => Promise<void>, isDisabled = false): JSX.Element => (
-    <ActionButton
-      text={text}
-      label={text}
-      isDanger={text.startsWith('Cut')}
-      isDisabled={isDisabled}
-      action={action}
-      request={request}
-    />
+  const cutButton = (text: string, request: () => Promise<void>, isDisabled = false): JSX.Element => (
+    <ActionButton text={text} label={text} isDanger isDisabled={isDisabled} action={action} request={request} />
   );
+  const heal = (): Promise<void> => post(`${path}/heal`).then(() => setTyped({}));
   const isEmpty = (form: LinkForm): boolean => Object.keys(form).length === 0 || own === undefined;
   return (
     <form
@@ -114,9 +108,9 @@ function FaultForm({ selection: { from, to }, directions }: FaultFormProps): JSX
         </button>
       </div>
       <div class="actions">
-        {button(`Cut ${from}→${to}`, () => post(`${path}/cut`, { from }), own?.cut)}
-        {button('Cut both', () => post(`${path}/cut`))}
-        {button('Heal link', () => post(`${path}/heal`).then(() => setTyped({})))}
+        {cutButton(`Cut ${from}→${to}`, () => post(`${path}/cut`, { from }), own?.cut)}
+        {cutButton('Cut both', () => post(`${path}/cut`))}
+        <ActionButton text="Heal link" label="Heal link" action={action} request={heal} />
       </div>
       <ActionNotes attempts={action.attempts} />
     </form>
