@@ -13,10 +13,11 @@ import { registerBrokers, snapshotAll } from '../support/clusters.ts';
 import { withDataDir } from '../support/storage/data-dirs.ts';
 import { writeConditionally } from './conditional-writes.ts';
 import { keepFiles, type ConditionsFixture } from './fixture.ts';
+import { endTwice } from './late-ends.ts';
 import { moveAndChange } from './moves-and-times.ts';
 
-const [clone = '', file = '', kind] = process.argv.slice(2);
-const write = kind === 'moves' ? moveAndChange : writeConditionally;
+const [clone = '', file = '', kind = ''] = process.argv.slice(2);
+const write = { moves: moveAndChange, ends: endTwice }[kind] ?? writeConditionally;
 const old = (await import(pathToFileURL(resolve(clone, 'dist/library/index.js')).href)) as {
   startCluster: typeof startCluster;
 };
