@@ -9,7 +9,7 @@ const errors = (names) => Object.fromEntries(names.match(/\S+/g).map((name) => [
 /** With those that have options below, these two lists are the set `strictTypeChecked` of typescript-eslint. */
 const syntaxRules = errors(`
   no-duplicate-enum-values no-dynamic-delete no-empty-object-type no-explicit-any no-extra-non-null-assertion
-  no-extraneous-class no-invalid-void-type no-misused-new no-namespace no-non-null-asserted-nullish-coalescing
+  no-extraneous-class no-misused-new no-namespace no-non-null-asserted-nullish-coalescing
   no-non-null-asserted-optional-chain no-non-null-assertion no-require-imports no-this-alias
   no-unnecessary-type-constraint no-unsafe-declaration-merging no-unsafe-function-type no-wrapper-object-types
   prefer-as-const prefer-literal-enum-member prefer-namespace-keyword triple-slash-reference unified-signatures

@@ -20,8 +20,8 @@ export function createMemberSweep({ store, clock }: WatchedCluster): (consumers:
       for (const member of consumers.unheardIn(group)) {
         const key = JSON.stringify([groupId, member.memberId]);
         const since = before.get(key) ?? clock.now();
-        silentSince.set(key, since);
         if (clock.now() - since > SILENCE_MS) gone.push(member);
+        silentSince.set(key, since);
       }
       for (const { memberId } of gone) await store.groups.leave({ groupId, memberId }).catch(unlessGone);
     }

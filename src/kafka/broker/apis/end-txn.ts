@@ -44,7 +44,10 @@ export const endTxnHandler = defineHandler({
         }
       });
     };
-    if (raisesEpoch) return end({});
+    if (raisesEpoch) {
+      end({});
+      return;
+    }
     // The epoch does not tell the transactions of an older client apart. A proposal may be applied after the client has
     // retried elsewhere and begun its next transaction, so it names the one that is open now.
     broker.shell.callStore('query', [{ type: 'get_transaction', transactionalId }], (result) => {

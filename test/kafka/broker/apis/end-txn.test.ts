@@ -150,9 +150,10 @@ for (const committed of [true, false]) {
     const { callStore } = shell;
     const late: (() => void)[] = [];
     const delayProposals: typeof callStore = (method, parameters, done) => {
-      if (method !== 'propose') return callStore(method, parameters, done);
-      late.push(() => callStore(method, parameters, () => undefined));
-      done({ error: { code: 'OutcomeUnknown', message: 'The store has not responded.' } });
+      if (method === 'propose') {
+        late.push(() => callStore(method, parameters, () => undefined));
+        done({ error: { code: 'OutcomeUnknown', message: 'The store has not responded.' } });
+      } else callStore(method, parameters, done);
     };
     Object.assign(shell, { callStore: delayProposals });
     assert.equal([end(1), late.length], [ErrorCode.COORDINATOR_NOT_AVAILABLE, 1]);

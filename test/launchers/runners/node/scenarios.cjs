@@ -11,8 +11,7 @@ function fail() {
 
 /** A promise, with the function that resolves it. */
 function signal() {
-  let resolve;
-  const promise = new Promise((resolver) => (resolve = resolver));
+  const { promise, resolve } = Promise.withResolvers();
   return Object.assign(promise, { resolve });
 }
 
