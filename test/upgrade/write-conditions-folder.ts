@@ -1,8 +1,8 @@
 /**
- * Writes the fixture of `conditions-folder.test.ts` with the first build that has rules 17, or that of
- * `moves-folder.test.ts` with the first that has rules 18:
+ * Writes the fixture of `conditions-folder.test.ts` with the first build that has rules 17, that of
+ * `moves-folder.test.ts` with the first that has rules 18, or that of `ends-folder.test.ts` with rules 19:
  *
- *     node test/upgrade/write-conditions-folder.ts BUILT_CLONE FIXTURE_FILE [moves]
+ *     node test/upgrade/write-conditions-folder.ts BUILT_CLONE FIXTURE_FILE [moves | ends]
  */
 import fs from 'node:fs';
 import { resolve } from 'node:path';
