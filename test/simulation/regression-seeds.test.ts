@@ -95,9 +95,9 @@ test('a store that stops while it catches up fails the liveness of a majority', 
     name: 'a store stops',
     detector: 'swarm',
     file: 'simulation/store',
-    text: '#receive(message) {',
+    text: '#receive(message: StoreInput): void {',
     replacement:
-      "#receive(message) { if (this.#world.phase === 'majority' && this.#node.machine.appliedIndex > 300) return;",
+      "#receive(message: StoreInput): void { if (this.#world.phase === 'majority' && this.#node.machine.appliedIndex > 300) return;",
   };
   assert.is((await searchDefect(stoppedStore, SLOW_STORE_SEED, 0))?.check, 'liveness of a majority');
 });
