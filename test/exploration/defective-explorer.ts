@@ -1,5 +1,5 @@
 /** A temporary copy of the core and of the explorer with one defect planted. */
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -24,19 +24,17 @@ export function occurrences({ file, text }: PlantedDefect): number {
 
 /** The folder exists only during `use`. */
 export async function withDefect<T>(defect: PlantedDefect, use: (planted: typeof search) => T): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), 'conclave-explored-defect-'));
-  try {
-    writeFileSync(join(folder, 'package.json'), '{"type":"module"}');
-    for (const name of COPIED) {
-      cpSync(join(root, name), join(folder, name), { recursive: true });
-    }
-    const path = join(folder, 'src/consensus/raft', `${defect.file}.ts`);
-    writeFileSync(path, withDefectText(readFileSync(path, 'utf8'), defect));
-    const planted = (await import(pathToFileURL(join(folder, 'test/exploration/search.ts')).href)) as {
-      search: typeof search;
-    };
-    return use(planted.search);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'conclave-explored-defect-'));
+  const folder = temporary.path;
+
+  writeFileSync(join(folder, 'package.json'), '{"type":"module"}');
+  for (const name of COPIED) {
+    cpSync(join(root, name), join(folder, name), { recursive: true });
   }
+  const path = join(folder, 'src/consensus/raft', `${defect.file}.ts`);
+  writeFileSync(path, withDefectText(readFileSync(path, 'utf8'), defect));
+  const planted = (await import(pathToFileURL(join(folder, 'test/exploration/search.ts')).href)) as {
+    search: typeof search;
+  };
+  return use(planted.search);
 }

@@ -2,7 +2,7 @@
  * Plants one defect into a temporary copy of its module. The modules that import it, directly or not, are copied too.
  * All others are shared between defects, and so loaded and optimised only once.
  */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempDisposableSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -22,7 +22,7 @@ const importers = new Map<string, string[]>([[ENTRY, []]]);
 for (const path of importers.keys()) {
   for (const name of read(path).replace(IMPORT_OF_TYPES, '').match(IMPORT) ?? []) {
     const imported = join(dirname(path), name);
-    importers.set(imported, [...(importers.get(imported) ?? []), path]);
+    importers.getOrInsert(imported, []).push(path);
   }
 }
 
@@ -37,18 +37,16 @@ export async function searchDefect(
   recordedSeed?: number,
   maximumSeeds = 1000,
 ): Promise<Found | null> {
-  const folder = mkdtempSync(join(tmpdir(), 'conclave-defect-'));
-  try {
-    copyInto(folder, `src/${defect.file}.ts`);
-    const path = join(folder, 'src', `${defect.file}.ts`);
-    writeFileSync(path, withDefectText(readFileSync(path, 'utf8'), defect));
-    const url = pathToFileURL(join(folder, ENTRY));
-    const copy = (await import(url.href)) as { readonly search: typeof search };
-    const { detector = 'simulation', nodes, durability } = defect;
-    return await copy.search({ detector, maximumSeeds, recordedSeed, nodes, durability } satisfies Search);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), 'conclave-defect-'));
+  const folder = temporary.path;
+
+  copyInto(folder, `src/${defect.file}.ts`);
+  const path = join(folder, 'src', `${defect.file}.ts`);
+  writeFileSync(path, withDefectText(readFileSync(path, 'utf8'), defect));
+  const url = pathToFileURL(join(folder, ENTRY));
+  const copy = (await import(url.href)) as { readonly search: typeof search };
+  const { detector = 'simulation', nodes, durability } = defect;
+  return await copy.search({ detector, maximumSeeds, recordedSeed, nodes, durability } satisfies Search);
 }
 
 function copyInto(folder: string, defective: string): void {

@@ -36,11 +36,7 @@ export class RecordPacker {
   }
 
   text(value: string): void {
-    let index = this.#textPlaces.get(value);
-    if (index === undefined) {
-      index = this.#texts.push(value) - 1;
-      this.#textPlaces.set(value, index);
-    }
+    const index = this.#textPlaces.getOrInsertComputed(value, () => this.#texts.push(value) - 1);
     this.number(index);
   }
 
