@@ -36,7 +36,11 @@ export class RecordPacker {
   }
 
   text(value: string): void {
-    const index = this.#textPlaces.getOrInsertComputed(value, () => this.#texts.push(value) - 1);
+    let index = this.#textPlaces.get(value);
+    if (index === undefined) {
+      index = this.#texts.push(value) - 1;
+      this.#textPlaces.set(value, index);
+    }
     this.number(index);
   }
 

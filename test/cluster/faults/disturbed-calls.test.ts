@@ -183,7 +183,7 @@ test('an injected error counts as a failed write only if it has hit a write', ()
     await cluster.disturbCalls({ calls: ['listBrokers', 'registerBroker'], error: 'Overloaded', count: 2 });
     assert.is(await codeOf(store.listBrokers()), 'Overloaded');
     assert.is(await codeOf(store.registerBroker(brokerOf(1))), 'Overloaded');
-    assert.is((await cluster.metrics()).client.writesFailed.Overloaded, 1);
+    assert.is((await cluster.metrics()).client.writesFailed['Overloaded'], 1);
   }));
 
 test.run();
