@@ -2,7 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '../../base/errors/errors.ts';
 import { isEtcd } from '../../etcd/is-etcd.ts';
-import { checkReadiness, isMigrating } from '../../service/readiness.ts';
+import { checkReadiness } from '../../service/readiness.ts';
 import { type Servable, type ServedHandle } from '../../service/served.ts';
 import { asSentence } from '../../base/text/words.ts';
 import { CommandError, ExitCode } from '../errors.ts';
@@ -36,7 +36,7 @@ async function probe(handle: ServedHandle): Promise<{ readiness: Readiness; reas
     // After a divergence, this process may hold the only copy of a state, and a restart needs corrected code.
     const refusesCalls = isEtcd(status) ? status.divergence !== undefined : status.divergence?.refusesCommands;
     if (reason === null || refusesCalls === true) return { readiness: 'ready', reason: '' };
-    return { readiness: isMigrating(status) ? 'migrating' : 'unready', reason };
+    return { readiness: status.isMigrating === true ? 'migrating' : 'unready', reason };
   } catch (error) {
     return { readiness: 'unready', reason: messageOf(error) };
   }
