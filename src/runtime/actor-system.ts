@@ -10,7 +10,6 @@ import { capitalized } from '../base/text/words.ts';
 import { REAL_CLOCK } from '../base/time/clock.ts';
 import { endpointOf } from './control-endpoint.ts';
 import { endError } from './end-error.ts';
-import { keepLoopsInterruptible } from './interruptible-loops.ts';
 import { forwardRecords, isTracing, type HostLogger } from './logger.ts';
 import { checkNodeVersion } from './node-version.ts';
 import { createRemote, type Remote } from './remote.ts';
@@ -89,7 +88,6 @@ export function createActorSystem<Table extends ActorTable<Table>>(
   reusesThreads = false,
 ): ActorSystem<Table> {
   checkNodeVersion();
-  keepLoopsInterruptible();
   const live = new Set<ActorLifecycle>();
   const held = new Set<MessagePort>();
   const warnedCauses = new Set<string>();

@@ -34,6 +34,13 @@ const CLOSING = '\n})';
 /** A file begins with its checksum and its age. V8 copies code that does not begin at a multiple of eight bytes. */
 const AGE_AT = 4;
 const CODE_AT = 8;
+/** V8's cached data begins with checksums of its version and its flags. */
+const FLAGS_END = 20;
+/** The code that starts a state machine is in another bundle than the loader, and may be of another copy of Conclave. */
+const SAVE_NOW = Symbol.for('conclave.saveCompiledCode');
+
+/** Each function saves a bundle for which there is no code yet. */
+const unsaved = new Set<() => void>();
 
 interface Module {
   exports: unknown;
@@ -42,6 +49,9 @@ interface Module {
 }
 
 interface CacheFile {
+  readonly root: string;
+  /** The folder of the flags with which the script was compiled. */
+  readonly folder: string;
   readonly path: string;
   /**
    * The checksum of the source, since V8 itself compares only its length. It covers the source's path too, which the
@@ -50,16 +60,17 @@ interface CacheFile {
   readonly sourceChecksum: number;
 }
 
-/** Returns a `require` for the paths of bundles. `folder` null: they are loaded as any other module. */
-export function createBundleLoader(folder: string | null): (path: string) => unknown {
-  if (folder === null) return loadPlainly;
+/** Returns a `require` for the paths of bundles. `root` null: they are loaded as any other module. */
+export function createBundleLoader(root: string | null): (path: string) => unknown {
+  if (root === null) return loadPlainly;
+  if (!process.listeners(SAVE_NOW).includes(saveUnsaved)) process.on(SAVE_NOW, saveUnsaved);
   const modules = new Map<string, Module>();
   const load = (path: string): unknown => {
     const known = modules.get(path);
     if (known !== undefined) return known.exports;
     // Let Node throw its usual error for a missing module.
     if (!existsSync(path)) return loadPlainly(path);
-    const run = compile(path, folder).runInThisContext() as (...parameters: unknown[]) => void;
+    const run = compile(path, root).runInThisContext() as (...parameters: unknown[]) => void;
     const module: Module = { exports: {}, import: (name) => import(name) };
     const own = dirname(path);
     // With `join`, these calls would wake V8's optimiser, which costs a start 3 MB and a tenth of its time.
@@ -77,13 +88,34 @@ export function createBundleLoader(folder: string | null): (path: string) => unk
   return load;
 }
 
+/** Call it before a flag of V8 changes. Afterwards, the bundles that this thread has loaded cannot be saved. */
+export function saveCompiledCode(): void {
+  process.emit(SAVE_NOW);
+}
+
+function saveUnsaved(): void {
+  for (const saveNow of unsaved) saveNow();
+}
+
+/**
+ * The folder for the present flags of V8, which a program can change while it runs. In a shared folder, processes with
+ * different flags would keep replacing each other's code. For `cachedDataVersionTag()`, each thread would load `node:v8`.
+ */
+export function findCodeCacheFolder(root: string): string {
+  const tag = crc32(new Script('').createCachedData().subarray(0, FLAGS_END));
+  return `${root}${sep}${process.version}-${process.arch}-${tag.toString(16)}`;
+}
+
 function loadPlainly(name: string): unknown {
   return createRequire(import.meta.url)(name);
 }
 
-function compile(path: string, folder: string): Script {
+function compile(path: string, root: string): Script {
+  const folder = findCodeCacheFolder(root);
   const source = readAsFunction(path);
   const file: CacheFile = {
+    root,
+    folder,
     path: `${folder}${sep}${basename(dirname(path))}-${basename(path, '.cjs')}`,
     sourceChecksum: crc32(source, crc32(path)),
   };
@@ -96,8 +128,13 @@ function compile(path: string, folder: string): Script {
   });
   const savedAgeMs = script.cachedDataRejected === false ? (saved?.readUInt32LE(AGE_AT) ?? 0) : 0;
   freeMemory(saved === null ? [source] : [source, saved]);
+  const saveAt = (ageMs = 0): void => {
+    unsaved.delete(saveAt);
+    save(file, script, ageMs);
+  };
+  if (script.cachedDataRejected !== false) unsaved.add(saveAt);
   for (const ageMs of SAVING_AGES_MS) {
-    if (ageMs > savedAgeMs) setTimeout(() => save(file, script, ageMs), ageMs).unref();
+    if (ageMs > savedAgeMs) setTimeout(() => saveAt(ageMs), ageMs).unref();
   }
   return script;
 }
@@ -131,10 +168,15 @@ function readSaved({ path, sourceChecksum }: CacheFile): Buffer | null {
  * its lock in the kernel, which can take over ten seconds on a starved machine.
  */
 function save(file: CacheFile, script: Script, ageMs: number): void {
+  // V8 marks the code with the present flags, so a later run would reject it in this folder.
+  const haveFlagsChanged = (): boolean => findCodeCacheFolder(file.root) !== file.folder;
   try {
-    mkdirSync(dirname(file.path), { recursive: true });
-    accessSync(dirname(file.path), constants.W_OK);
+    if (haveFlagsChanged()) return;
+    mkdirSync(file.folder, { recursive: true });
+    accessSync(file.folder, constants.W_OK);
     const saved = Buffer.concat([Buffer.alloc(CODE_AT), script.createCachedData()]);
+    // Another thread may have changed them just now.
+    if (haveFlagsChanged()) return;
     // Another thread of the same kind has run more of the code, for instance as the leader.
     if (script.cachedDataRejected !== true && (readSaved(file)?.length ?? 0) > saved.length) return;
     saved.writeUInt32LE(ageMs, AGE_AT);

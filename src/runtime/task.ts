@@ -32,7 +32,7 @@ export interface ActorTask<Type extends ActorType = ActorType> {
 export interface ThreadTask extends ActorTask {
   readonly bundle: string;
   /** Null: no compiled code is kept. */
-  readonly codeCacheFolder: string | null;
+  readonly codeCacheRoot: string | null;
   /** Another actor may follow in this thread. */
   readonly isReusable: boolean;
   /** Only for a thread that runs a user's module. */

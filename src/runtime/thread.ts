@@ -32,7 +32,7 @@ export default function startActor(task: ThreadTask): void {
 
 async function runActor(task: ThreadTask): Promise<ThreadOutcome> {
   try {
-    actorModule ??= createBundleLoader(task.codeCacheFolder)(task.bundle) as ActorModule;
+    actorModule ??= createBundleLoader(task.codeCacheRoot)(task.bundle) as ActorModule;
     return await actorModule.default(task);
   } catch (error) {
     // An error loses its code if it is posted as it is.

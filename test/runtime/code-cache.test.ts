@@ -8,11 +8,13 @@ import { Script } from 'node:vm';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { builtFile } from '../../src/base/platform/built-files.ts';
-import { createBundleLoader } from '../../src/runtime/code-cache.ts';
+import { createBundleLoader, findCodeCacheFolder, saveCompiledCode } from '../../src/runtime/code-cache.ts';
 import { eventually } from '../support/deadline.ts';
 
 const folder = fs.mkdtempSync(join(tmpdir(), 'conclave-code-cache-'));
-const cache = join(folder, 'cache');
+const root = join(folder, 'cache');
+/** Another test of this process may change a flag of V8. */
+const cache = (): string => findCodeCacheFolder(root);
 
 function writeBundle(name: string, source: string): string {
   const path = join(folder, 'bundles', `${name}.cjs`);
@@ -30,7 +32,7 @@ function load(path: string): { readonly exported: unknown; readonly isReused: bo
     return original.value?.call(this);
   };
   try {
-    return { exported: createBundleLoader(cache)(path), isReused };
+    return { exported: createBundleLoader(root)(path), isReused };
   } finally {
     Object.defineProperty(Script.prototype, 'runInThisContext', original);
   }
@@ -55,10 +57,17 @@ test('a later run reuses the code, unless the source has changed, even at the sa
   assert.equal(load(path), { exported: 'new', isReused: false });
 });
 
+test('the code can be saved at once, as before a change of the flags', () => {
+  const path = writeBundle('early', "module.exports = 'whole';");
+  load(path);
+  saveCompiledCode();
+  assert.ok(load(path).isReused);
+});
+
 test('damaged code is not used, and is replaced', async () => {
   const path = writeBundle('damaged', "module.exports = 'whole';");
   await loadUntilReused(path);
-  const file = join(cache, 'bundles-damaged');
+  const file = join(cache(), 'bundles-damaged');
   const saved = fs.readFileSync(file);
   for (const damaged of [Buffer.from(saved).fill(7, saved.length - 40), saved.subarray(0, -1), Buffer.alloc(0)]) {
     fs.writeFileSync(file, damaged);
@@ -70,9 +79,9 @@ test('damaged code is not used, and is replaced', async () => {
 test('new code goes into a new file, and not into one that another process may hold', async () => {
   const path = writeBundle('held', "module.exports = 'whole';");
   const held = join(folder, 'held');
-  fs.mkdirSync(cache, { recursive: true });
+  fs.mkdirSync(cache(), { recursive: true });
   fs.writeFileSync(held, 'older code');
-  fs.linkSync(held, join(cache, 'bundles-held'));
+  fs.linkSync(held, join(cache(), 'bundles-held'));
   await loadUntilReused(path);
   assert.ok(fs.readFileSync(held).equals(Buffer.from('older code')));
 });
@@ -80,7 +89,7 @@ test('new code goes into a new file, and not into one that another process may h
 test('a bundle shares other bundles, and reaches modules of Node in both ways', async () => {
   writeBundle('part', 'exports.word = "größer";');
   const source = "module.exports = [require('./part.cjs'), require('node:fs'), module.import('node:fs')];";
-  const loadBundle = createBundleLoader(cache);
+  const loadBundle = createBundleLoader(root);
   const [part, required, imported] = loadBundle(writeBundle('whole', source)) as [object, object, Promise<object>];
   assert.equal(part, { word: 'größer' });
   assert.is(loadBundle(join(folder, 'bundles/part.cjs')), part);

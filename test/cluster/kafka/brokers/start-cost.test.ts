@@ -30,7 +30,6 @@ const ALLOWED: Record<string, string[]> = {
     'node:os',
     'node:timers/promises',
     'node:util/types',
-    'node:v8',
   ],
   // Node's `listen` loads the last four.
   broker: ['crc-32', 'node:crypto', 'node:net', 'node:child_process', 'node:cluster', 'node:dgram', 'node:dns'],
