@@ -23,7 +23,8 @@ export async function importUserModule(url: string): Promise<unknown> {
 /** Before Node fails on the imports of such a file, it warns that the package must change its type. */
 function isTypeScriptOfCommonJs(url: URL): boolean {
   if (url.protocol !== 'file:' || !url.pathname.endsWith('.ts') || !existsSync(url)) return false;
-  const manifest = findPackageJSON(url);
+  // Bun lacks this function, and reads such a file itself.
+  const manifest = (findPackageJSON as typeof findPackageJSON | undefined)?.(url);
   return manifest !== undefined && /"type"\s*:\s*"commonjs"/.test(readFileSync(manifest, 'utf8'));
 }
 

@@ -1,7 +1,7 @@
 /** Reads and writes Zstandard frames. */
 import { zstdDecompressSync } from 'node:zlib';
 import { ByteReader, ByteWriter, MalformedMessage } from './bytes.ts';
-import { MAX_DECOMPRESSED_BYTES } from './decompressed-bytes.ts';
+import { DecompressedBytes, MAX_DECOMPRESSED_BYTES, viewOf } from './decompressed-bytes.ts';
 
 const MAGIC = 0xfd2fb528;
 const IS_SINGLE_SEGMENT = 0x20;
@@ -29,17 +29,26 @@ interface Frame {
  */
 export function decompressZstd(bytes: Uint8Array, likeKafka = false): Uint8Array {
   const from = new ByteReader(bytes);
-  const plain = new ByteWriter();
+  let joined: DecompressedBytes | undefined;
+  // Node 26.0 would drop all frames but the first in silence, so each is decoded alone.
   while (from.left > 0) {
+    const start = bytes.length - from.left;
     const frame = readFrame(from, likeKafka);
-    if (frame === null || likeKafka) continue;
-    plain.littleEndian(MAGIC, 4);
-    plain.bytes(Uint8Array.of(0, windowFor(frame.blockCount)));
-    plain.bytes(frame.blocks);
+    if (frame === null) continue;
+    const framed = likeKafka ? bytes.subarray(start, bytes.length - from.left) : withPlainHeader(frame);
+    const content = zstdDecompressSync(framed, DECODER_OPTIONS);
+    if (joined === undefined && from.left === 0) return content;
+    (joined ??= new DecompressedBytes()).append(viewOf(content), 0, content.length);
   }
-  const frames = likeKafka ? bytes : Buffer.concat(plain.finish());
-  // Node would report an empty input as a truncated frame.
-  return frames.length === 0 ? frames : zstdDecompressSync(frames, DECODER_OPTIONS);
+  return joined?.finish() ?? new Uint8Array();
+}
+
+function withPlainHeader({ blocks, blockCount }: Frame): Uint8Array {
+  const plain = new ByteWriter();
+  plain.littleEndian(MAGIC, 4);
+  plain.bytes(Uint8Array.of(0, windowFor(blockCount)));
+  plain.bytes(blocks);
+  return Buffer.concat(plain.finish());
 }
 
 /** The descriptor of the smallest window that holds these blocks. The decoder's time grows with the window. */

@@ -1,6 +1,8 @@
 /** Small inputs that stand for much: long lists, many records, and values that do not fit into a response. */
 import { createHash } from 'node:crypto';
-import { constants, zstdCompressSync } from 'node:zlib';
+import { syncBuiltinESMExports } from 'node:module';
+import { mock } from 'node:test';
+import zlib, { constants, zstdCompressSync } from 'node:zlib';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { APIS } from '../../../src/kafka/broker/apis/handlers.ts';
@@ -78,6 +80,31 @@ test('Zstandard with many tiny blocks in a large window is read, and too much co
     (error: unknown) => error instanceof ContentTooLarge,
   );
   assert.is(unpack(frame(2)), 'ab');
+});
+
+test('each Zstandard frame is decoded alone, since Node 26.0 drops all but the first', () => {
+  const frames = ['a', 'bc', 'def'].map((text) => zstdCompressSync(text));
+  const decoder = mock.method(zlib, 'zstdDecompressSync');
+  syncBuiltinESMExports();
+  try {
+    for (const likeKafka of [false, true])
+      assert.is(Buffer.from(decompress(ZSTD, Buffer.concat(frames), likeKafka)).toString(), 'abcdef');
+    assert.equal(
+      decoder.mock.calls.map(({ result }) => String(result)),
+      ['a', 'bc', 'def', 'a', 'bc', 'def'],
+    );
+  } finally {
+    decoder.mock.restore();
+    syncBuiltinESMExports();
+  }
+});
+
+test('the limit of the content holds for all Zstandard frames together', () => {
+  assert.is(decompress(ZSTD, Buffer.concat([runs(256), runs(256)])).length, MAX_DECOMPRESSED_BYTES);
+  assert.throws(
+    () => decompress(ZSTD, Buffer.concat([runs(256), runs(256), Buffer.from('28b52ffd008009000062', 'hex')])),
+    (error: unknown) => error instanceof ContentTooLarge,
+  );
 });
 
 test('Zstandard may refer back to the start of a frame with many blocks', () => {
