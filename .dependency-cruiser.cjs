@@ -437,11 +437,11 @@ const packages = [
   {
     name: 'no-development-package-in-product',
     comment:
-      'A user installs without them. The types of Node are needed by the compiler only, and Vitest by its users. json-schema-faker and regexpp are bundled.',
+      'A user installs without them. The types of Node are needed by the compiler only, and Vitest by its users. immer, json-schema-faker and regexpp are bundled.',
     from: { path: '^(src|actors)/', pathNot: '^src/(console/|build/|launchers/node/vitest[.-])' },
     to: {
       dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'],
-      pathNot: '^node_modules/(@types/node|json-schema-faker|@eslint-community/regexpp)/',
+      pathNot: '^node_modules/(@types/node|immer|json-schema-faker|@eslint-community/regexpp)/',
     },
   },
   {

@@ -17,8 +17,8 @@ updates:
       major:
         update-types: [major]
     ignore:
-      # npm raises a user's own immer to ours, and another version can change the results of a replay.
-      - dependency-name: immer
+      # The recorded logs were written with this version.
+      - dependency-name: immer-of-recorded-logs
       - dependency-name: '@types/node'
         update-types: ['version-update:semver-major']
   - package-ecosystem: github-actions

@@ -12,7 +12,7 @@ body:
     id: client
     attributes:
       label: Kafka client and its version
-      placeholder: confluent-kafka 2.16.2 for Python, or none
+      placeholder: confluent-kafka 2.17.0 for Python, or none
     validations:
       required: true
   - type: input

@@ -14,9 +14,9 @@ interface Step {
 const STEPS: readonly Step[] = [
   { line: 'oxlint --config oxlint.config.js' },
   { line: 'node test/launchers/lint.ts' },
-  { line: 'node node_modules/typescript-native/bin/tsc --noEmit' },
+  { line: 'node node_modules/typescript/bin/tsc --noEmit' },
   { line: 'oxfmt --check' },
-  { line: 'node node_modules/typescript-native/bin/tsc -p src/console' },
+  { line: 'node node_modules/typescript/bin/tsc -p src/console' },
   { line: 'depcruise src actors test bench' },
   { line: 'knip' },
   { line: 'node src/build/package/named-versions.ts' },

@@ -10,6 +10,7 @@ import { refuseUnknown } from '../base/input/known-names.ts';
 import type { StateMachine } from '../consensus/state-machine/state-machine.ts';
 import { wrapFunctions, wrapGlobals } from '../definitions/entry-globals.ts';
 import { isDefinition } from '../definitions/calls/methods.ts';
+import type { StateMachineDefinition } from '../definitions/definition.ts';
 import type { SimulationFailure } from './checks/violation.ts';
 import { formatNumbers, parseNumbers, shrink, type Shrunk } from './shrink.ts';
 import { simulate as simulateOne, type SimulationOptions, type SimulationResult } from './simulation.ts';
@@ -33,6 +34,10 @@ export interface SimulateOptions<Machine extends StateMachine = StateMachine>
 
 export interface SimulateDefinitionOptions<State = object, Commands = object, Queries = object>
   extends DefinitionWorkloadOptions<State, Commands, Queries>, RunOptions {}
+
+type OptionsFor<Given> = [Given] extends [StateMachineDefinition<infer State, infer Commands, infer Queries>]
+  ? SimulateDefinitionOptions<State, Commands, Queries>
+  : SimulateOptions<Given extends (() => infer Machine extends StateMachine) ? Machine : StateMachine>;
 
 export interface RunOptions {
   /** The number of seeds. Default: 100. The run stops at the first failure. */
@@ -116,6 +121,8 @@ export function simulate<State, Commands, Queries>(
   options: SimulateDefinitionOptions<State, Commands, Queries>,
 ): SimulateReport;
 export function simulate<Machine extends StateMachine>(options: SimulateOptions<Machine>): SimulateReport;
+/** The compiler explains only why the last overload fails. This one takes the options that fit `stateMachine`. */
+export function simulate<Given>(options: { readonly stateMachine: Given } & NoInfer<OptionsFor<Given>>): SimulateReport;
 export function simulate(given: object): SimulateReport {
   const options = given as SimulateOptions | SimulateDefinitionOptions;
   checkOptions(options);

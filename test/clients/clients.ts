@@ -52,7 +52,7 @@ function fromDebian(module: string, script: string, debianPackage: string): Find
   };
 }
 
-const PYPI_VERSIONS = { 'confluent-kafka': '2.16.2', 'kafka-python': '3.0.13' };
+const PYPI_VERSIONS = { 'confluent-kafka': '2.17.0', 'kafka-python': '3.0.13' };
 
 /** Returns the folder with the current release of this client. */
 export function installFromPypi(name: keyof typeof PYPI_VERSIONS, extras: string[] = []): Promise<string> {
@@ -64,7 +64,7 @@ export async function fromPypi(name: keyof typeof PYPI_VERSIONS): Promise<Words>
   return ['env', `PYTHONPATH=${await installFromPypi(name)}`, 'python3', join(scripts, `${name}.py`)];
 }
 
-export const FRANZ_GO = { module: 'github.com/twmb/franz-go', version: 'v1.22.3' };
+export const FRANZ_GO = { module: 'github.com/twmb/franz-go', version: 'v1.22.6' };
 
 const findFranzGo: FindClient = async (servers) => {
   const source = readFileSync(join(scripts, 'franz.go'), 'utf8');
@@ -72,7 +72,7 @@ const findFranzGo: FindClient = async (servers) => {
 };
 
 const findPlatformatic: FindClient = async (servers) => {
-  const script = join(await installWithNpm('@platformatic/kafka@2.15.0'), 'platformatic.mjs');
+  const script = join(await installWithNpm('@platformatic/kafka@2.20.0'), 'platformatic.mjs');
   cpSync(join(scripts, 'platformatic.js'), script);
   return scripted([process.execPath, script], servers);
 };

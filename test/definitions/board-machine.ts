@@ -1,5 +1,5 @@
 /** A definition whose command throws with immer 11.2.15, which came with Conclave 1.2.0. */
-import { produce } from 'immer';
+import { produce } from 'immer-of-recorded-logs';
 import { defineStateMachine } from '../../src/definitions/state-machine.ts';
 
 export default defineStateMachine({

@@ -4,7 +4,7 @@
  */
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { isMap, isSet } from 'node:util/types';
-import { current, enableMapSet, Immer, isDraft } from 'immer';
+import { current, enableMapSet, Immer, isDraft } from 'immer-of-recorded-logs';
 import { createRandom, drawInteger } from '../../src/base/random/random.ts';
 
 type Pick = <Value>(...values: Value[]) => Value;

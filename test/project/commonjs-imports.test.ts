@@ -1,13 +1,13 @@
 /** Imports that TypeScript has compiled to CommonJS, as it does for Jest. */
 import { fileURLToPath } from 'node:url';
-import ts from 'typescript';
+import { API, ModuleKind } from 'typescript/sync';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runProgram } from '../support/project/installed-package.ts';
 
 const test = suite('imports under CommonJS');
 const root = fileURLToPath(new URL('../../', import.meta.url));
-const compilerOptions = { module: ts.ModuleKind.CommonJS, esModuleInterop: true };
+const compilerOptions = { module: ModuleKind.CommonJS };
 
 const EXPORTS = {
   conclave: 'startCluster',
@@ -28,7 +28,8 @@ for (const [entry, name] of Object.entries(EXPORTS)) {
       console.log(typeof whole.${name}, typeof ${name}, Object.keys(namespace).includes('default'));
       namespace.${name} = 'spy';
       console.log(whole.${name}, ${name});`;
-    const { outputText } = ts.transpileModule(source, { compilerOptions });
+    using compiler = new API();
+    const { outputText } = compiler.transpileModule(source, { compilerOptions });
     const { stdout } = await runProgram(root, process.execPath, ['--no-experimental-require-module', '-e', outputText]);
     assert.is(stdout, 'function function false\nspy spy\n');
   });

@@ -49,4 +49,8 @@ dependencies('every version is exact, since npm ignores the lock file of an inst
   );
 });
 
+dependencies("immer is only bundled, since npm would otherwise change the copy that a user's commands import", () => {
+  assert.is(lock['']?.dependencies?.['immer'], undefined);
+});
+
 dependencies.run();

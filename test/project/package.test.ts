@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { builtFile } from '../../src/base/platform/built-files.ts';
+import { installWithNpm } from '../support/project/downloads.ts';
 import { must } from '../../src/base/errors/assert.ts';
 import {
   installPackage,
@@ -166,6 +167,18 @@ installed('lacks nothing that its files load', () => {
   assert.equal(missingFrom(here().files, readInstalled), []);
 });
 
+installed('imports no package that is installed only for development', () => {
+  const { devDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
+    devDependencies: object;
+  };
+  const imported = here()
+    .files.filter((path) => /^dist\/.*\.(c?js|d\.ts)$/.test(path))
+    .flatMap((path) => [...readInstalled(path).matchAll(/(?:from ['"]|require\(")([\w@/-]+)['"]/g)])
+    .map(([, name]) => name);
+  // Only the entry point for Vitest imports it. The benchmark loads its optional peers with `import()`.
+  assert.equal([...new Set(imported).intersection(new Set(Object.keys(devDependencies)))], ['vitest']);
+});
+
 installed('has every file that its pages link to', () => {
   assert.equal(brokenLinksIn(here().files, readInstalled), []);
 });
@@ -237,7 +250,7 @@ for (const kind of kinds) {
 }
 
 for (const module of ['node16', 'commonjs']) {
-  installed(`TypeScript reads its types in a CommonJS project with the module setting ${module}`, async () => {
+  installed(`TypeScript 6 reads its types in a CommonJS project with the module setting ${module}`, async () => {
     const text = consumer.replace(
       /^const cluster[^]*(?=^export const report)/m,
       'export const start = startCluster;\n',
@@ -247,7 +260,9 @@ for (const module of ['node16', 'commonjs']) {
     const rules = module === 'commonjs' ? { moduleResolution: 'node10', ignoreDeprecations: '6.0' } : {};
     const compilerOptions = { module, ...rules, target: 'es2022', strict: true, noEmit: true, skipLibCheck: true };
     writeFileSync(join(here().folder, `${module}.json`), JSON.stringify({ compilerOptions, files: ['consumer.cts'] }));
-    await tool('typescript/bin/tsc', '-p', `${module}.json`);
+    // Jest's users need version 6 for ts-jest, and version 7 lacks those rules.
+    const compiler = join(await installWithNpm('typescript@6.0.3'), 'node_modules/typescript/bin/tsc');
+    await runProgram(here().folder, process.execPath, [compiler, '-p', `${module}.json`]);
   });
 }
 

@@ -57,7 +57,7 @@ test('the example runs, and the compiler refuses each mistake', () =>
     };
     for (const [path, source] of Object.entries(files)) fs.writeFileSync(join(cwd, path), source);
 
-    const errors = node('node_modules/typescript-native/bin/tsc', '-p', 'example.json').stdout.match(/^\S.*/gm) ?? [];
+    const errors = node('node_modules/typescript/bin/tsc', '-p', 'example.json').stdout.match(/^\S.*/gm) ?? [];
     assert.equal(
       errors.filter((line) => !line.includes('mistake-')),
       [],

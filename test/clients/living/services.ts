@@ -23,7 +23,7 @@ export interface Service {
   readonly commitsAsItWorks?: true;
 }
 
-const SARAMA = { module: 'github.com/IBM/sarama', version: 'v1.62.0' };
+const SARAMA = { module: 'github.com/IBM/sarama', version: 'v1.63.0' };
 const KAFKA_GO = { module: 'github.com/segmentio/kafka-go', version: 'v0.4.51' };
 const LOST_CONNECTION_IN_GO =
   /EOF|connection refused|connection reset|broken pipe|closed network connection|not connected/;

@@ -14,11 +14,11 @@ const RUNNER = fileURLToPath(new URL('run-table.ts', import.meta.url));
 const TIMEOUT_MS = 600_000;
 /** The larger size is above every threshold of the drafts. */
 const FULL_SIZES = '10,5000';
-/** The version that npm installs with Conclave. `src/README.md` says why it must not change. */
+/** npm installed this version with Conclave up to 3.0.0, so users' logs were written with it. */
 export const PINNED_IMMER = '11.2.10';
 /** The name under which the table loads each library, its package, its locked version, and its newest one. */
 const LIBRARIES = [
-  ['immer', 'immer', '11.2.26', 'latest'],
+  ['immer', 'immer', '11.2.28', 'latest'],
   ['immer-pinned', 'immer', PINNED_IMMER, PINNED_IMMER],
   ['immer-10', 'immer', '10.2.0', '10'],
   ['@reduxjs/toolkit', '@reduxjs/toolkit', '2.17.0', 'latest'],
@@ -26,14 +26,14 @@ const LIBRARIES = [
   ['rfdc', 'rfdc', '1.4.1', 'latest'],
   ['klona', 'klona', '2.0.6', 'latest'],
   ['mutative', 'mutative', '2.0.0', 'latest'],
-  ['cbor2', 'cbor2', '2.4.1', 'latest'],
-  ['zod', 'zod', '4.6.7', 'latest'],
+  ['cbor2', 'cbor2', '2.4.2', 'latest'],
+  ['zod', 'zod', '4.7.4', 'latest'],
   ['decimal.js', 'decimal.js', '10.6.0', 'latest'],
   ['cron-parser', 'cron-parser', '5.12.2', 'latest'],
   ['luxon', 'luxon', '3.7.2', 'latest'],
   ['nanoid', 'nanoid', '5.1.6', '5'],
   ['uuid', 'uuid', '14.0.3', 'latest'],
-  ['xstate', 'xstate', '5.33.4', 'latest'],
+  ['xstate', 'xstate', '5.33.5', 'latest'],
 ] as const;
 
 async function newestVersion(name: string, range: string): Promise<string> {

@@ -13,8 +13,8 @@ const test = suite('the table of idioms');
 
 test('with locked libraries', () => checkTable('locked', isInFull ? undefined : '10,300'));
 
-test('the package depends on the immer of the table', () => {
-  assert.match(readFileSync(new URL('package.json', repositoryRoot), 'utf8'), `"immer": "${PINNED_IMMER}"`);
+test('the recorded logs are replayed with the pinned immer of the table', () => {
+  assert.match(readFileSync(new URL('package.json', repositoryRoot), 'utf8'), `"npm:immer@${PINNED_IMMER}"`);
 });
 
 test.run();

@@ -5,9 +5,11 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import ts from 'typescript';
+import { getCombinedModifierFlags } from 'typescript/ast/utils';
+import * as ts from 'typescript/sync';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { must } from '../../../src/base/errors/assert.ts';
 import { findBaseSetting } from '../../../src/kafka/broker/settings/catalog.ts';
 import { KafkaContainer, StartedKafkaContainer } from '../../../src/launchers/node/testcontainers.ts';
 import { installWithNpm, installWithPip } from '../../support/project/downloads.ts';
@@ -128,7 +130,7 @@ async function checkPython(version: string): Promise<void> {
 }
 
 // These are the oldest and the newest supported versions.
-for (const version of ['4.8.0', '4.15.0'])
+for (const version of ['4.8.0', '4.16.0'])
   test(`each member of Python's container ${version} is accounted for`, () => checkPython(version));
 
 async function checkNode(kafkaVersion: string, coreVersion: string): Promise<void> {
@@ -142,21 +144,25 @@ async function checkNode(kafkaVersion: string, coreVersion: string): Promise<voi
     export declare const before: KafkaContainer, after: StartedKafkaContainer;
     export const started: StartedTestContainer = await new ours.KafkaContainer().withReuse().withKraft().start();`;
   writeFileSync(file, source);
-  const options = { module: ts.ModuleKind.NodeNext, target: ts.ScriptTarget.ESNext, strict: true, skipLibCheck: true };
-  const program = ts.createProgram([file], options);
-  const checker = program.getTypeChecker();
-  const root = program.getSourceFile(file) as ts.SourceFile;
-  const errors = program.getSemanticDiagnostics(root);
+  using compiler = new ts.API();
+  const program = compiler.createProgram([file], {
+    module: ts.ModuleKind.NodeNext,
+    target: ts.ScriptTarget.ESNext,
+    strict: true,
+    skipLibCheck: true,
+  });
+  const { checker } = program.getProject();
   assert.equal(
-    errors.map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, ' ')),
+    program.getSemanticDiagnostics(file).map(({ text }) => text),
     [],
   );
 
   const isVisible = ({ name, valueDeclaration }: ts.Symbol): boolean =>
     !name.startsWith('__@') &&
-    (ts.getCombinedModifierFlags(valueDeclaration as ts.Declaration) & ts.ModifierFlags.Private) === 0;
+    (getCombinedModifierFlags(must(valueDeclaration?.resolve(), 'a member is declared')) & ts.ModifierFlags.Private) ===
+      0;
   const original = checker
-    .getExportsOfModule(checker.getSymbolAtLocation(root) as ts.Symbol)
+    .getExportsOfModule(must(checker.getSymbolOfSourceFile(file), 'it is a module'))
     .flatMap((each) => checker.getTypeOfSymbol(each).getProperties().filter(isVisible))
     .map(({ name }) => name);
   const objects: object[] = [new KafkaContainer(), StartedKafkaContainer.prototype];
@@ -173,7 +179,7 @@ async function checkNode(kafkaVersion: string, coreVersion: string): Promise<voi
 
 for (const [kafka, core] of [
   ['10.28.0', '10.28.0'],
-  ['12.2.0', '12.2.2'],
+  ['12.2.0', '12.2.4'],
 ] as const)
   test(`each member of Node's containers ${kafka} is accounted for, and ours has the type of a started container`, () =>
     checkNode(kafka, core));

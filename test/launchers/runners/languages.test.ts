@@ -19,7 +19,7 @@ const sourceOf = (runner: string): string => inRepository(`test/launchers/runner
 test('pytest', async () => {
   if (lacks('python3', 'a column of the table')) return;
   const plugins = ['pytest-timeout==2.4.0', 'pytest-rerunfailures==16.7'];
-  const packages = await installWithPip('confluent-kafka==2.16.2', 'pytest==9.2.0', ...plugins);
+  const packages = await installWithPip('confluent-kafka==2.17.0', 'pytest==9.2.0', ...plugins);
   await checkColumn('pytest', async (run, scratch) => {
     cpSync(sourceOf('pytest'), scratch, { recursive: true });
     await runProgram(scratch, 'python3', ['-m', 'zipfile', '--extract', await packed('wheel'), 'wheel']);

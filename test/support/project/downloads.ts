@@ -82,7 +82,7 @@ export async function installRuntime(runtime: 'deno' | 'bun'): Promise<string> {
   const { platform, arch } = process;
   const [name, version, program] =
     runtime === 'deno'
-      ? [`@deno/${platform}-${arch}${platform === 'linux' ? '-glibc' : ''}`, '2.9.6', 'deno']
+      ? [`@deno/${platform}-${arch}${platform === 'linux' ? '-glibc' : ''}`, '2.9.11', 'deno']
       : [`@oven/bun-${platform}-${arch === 'arm64' ? 'aarch64' : arch}`, '1.5.0', 'bin/bun'];
   return join(await installWithNpm(`${name}@${version}`), 'node_modules', name, program);
 }
