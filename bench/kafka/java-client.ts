@@ -34,7 +34,7 @@ function sleepsOf({ processes }: Brokers): number {
 }
 
 export function startJava(jars: string, file: 'Loads.java' | 'Cycle.java' | 'Suite.java'): LineProgram {
-  const source = fileURLToPath(new URL(`${file}`, import.meta.url));
+  const source = fileURLToPath(new URL(file, import.meta.url));
   return startLineProgram("Kafka's Java client", 'java', javaArguments(jars, [], [source]));
 }
 

@@ -36,7 +36,7 @@ const AGE_AT = 4;
 const CODE_AT = 8;
 /** V8's cached data begins with checksums of its version and its flags. */
 const FLAGS_END = 20;
-/** The code that starts a state machine is in another bundle than the loader, and may be of another copy of Conclave. */
+/** An event of the process, since the loader is a separate bundle, and may belong to another copy of Conclave. */
 const SAVE_NOW = Symbol.for('conclave.saveCompiledCode');
 
 /** Each function saves a bundle for which there is no code yet. */
@@ -99,7 +99,7 @@ function saveUnsaved(): void {
 
 /**
  * The folder for the present flags of V8, which a program can change while it runs. In a shared folder, processes with
- * different flags would keep replacing each other's code. For `cachedDataVersionTag()`, each thread would load `node:v8`.
+ * different flags would keep replacing each other's code. `cachedDataVersionTag()` would load `node:v8`.
  */
 export function findCodeCacheFolder(root: string): string {
   const tag = crc32(new Script('').createCachedData().subarray(0, FLAGS_END));

@@ -17,7 +17,7 @@ import { withCluster } from '../../support/clusters.ts';
 import { apiVersions } from '../../support/kafka/kafka-client.ts';
 
 const test = suite('keystores and truststores');
-const pathOf = (name: string): string => fileURLToPath(new URL(`${name}`, import.meta.url));
+const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 const file = (name: string): Buffer => readFileSync(pathOf(name));
 const ofStore = 'store-secret';
 const ofKey = 'key-secret';
