@@ -35,7 +35,7 @@ export const digest = (algorithm: string, bytes: Buffer, encoding: 'hex' | 'base
   createHash(algorithm).update(bytes).digest(encoding);
 
 /** The paths of the files below a folder, relative to it and in order. */
-export function listFolder(folder: string): string[] {
+function listFolder(folder: string): string[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map(({ parentPath, name }) => relative(folder, join(parentPath, name)).replaceAll(sep, '/'))
