@@ -81,6 +81,29 @@ const compressingIdioms = [
   },
 ];
 
+const isCallOf = (method, path) => `[${path}.callee.property.name="${method}"]`;
+const setsVariable = (path) => `${isCallOf('set', path)}[${path}.arguments.1.type=/Identifier|Assignment/]`;
+const VALUE = 'declarations.0.init';
+const USE_GET_OR_INSERT = 'Use getOrInsert() or getOrInsertComputed().';
+
+/** Node 26 has a built-in for each of these. */
+const handWrittenIdioms = [
+  {
+    selector: `[${VALUE}.operator="??"]${isCallOf('get', `${VALUE}.left`)}[${VALUE}.right.type!="AwaitExpression"] + ExpressionStatement${setsVariable('expression')}`,
+    message: USE_GET_OR_INSERT,
+  },
+  {
+    selector: `[kind="let"]${isCallOf('get', VALUE)} + IfStatement[test.operator="==="]:matches(${setsVariable('consequent.expression')}, [consequent.body.length=2]${setsVariable('consequent.body.1.expression')})`,
+    message: USE_GET_OR_INSERT,
+  },
+  {
+    selector:
+      'VariableDeclarator > NewExpression[callee.name="Promise"] > ArrowFunctionExpression > AssignmentExpression[left.type="Identifier"][right.type="Identifier"]',
+    message: 'Use Promise.withResolvers().',
+  },
+];
+const avoidedIdioms = [...compressingIdioms, ...handWrittenIdioms];
+
 export default defineConfig({
   // The recipe for NestJS is a project of its own, whose packages are not installed here.
   ignorePatterns: ['dist/', 'test/recipes/nestjs/'],
@@ -102,7 +125,7 @@ export default defineConfig({
     'max-params': ['error', { max: 4 }],
     // A switch over a union counts as one: flat dispatch is the shape of every role and shell.
     complexity: ['error', { max: 12, variant: 'modified' }],
-    'eslint-js/no-restricted-syntax': ['error', ...compressingIdioms],
+    'eslint-js/no-restricted-syntax': ['error', ...avoidedIdioms],
     // The formatter wraps only code, and a message must stay whole so that a search finds it.
     'eslint-js/max-len': [
       'error',
@@ -170,7 +193,7 @@ export default defineConfig({
       rules: {
         'eslint-js/no-restricted-syntax': [
           'error',
-          ...compressingIdioms,
+          ...avoidedIdioms,
           {
             selector: 'ExportDefaultDeclaration',
             message: 'Only actors and user state machines have a default export.',
@@ -262,7 +285,7 @@ export default defineConfig({
         ],
         'eslint-js/no-restricted-syntax': [
           'error',
-          ...compressingIdioms,
+          ...avoidedIdioms,
           { selector: 'CallExpression[callee.property.name="only"]', message: 'It switches off all other tests.' },
           {
             selector:

@@ -103,8 +103,7 @@ runner('files that wait get company, up to three for each core, but not on a bus
   ] as const) {
     let started = 0;
     let samples = 0;
-    let release = (): void => undefined;
-    const released = new Promise<void>((resolve) => (release = resolve));
+    const { promise: released, resolve: release } = Promise.withResolvers<void>();
     const job = (): Promise<void> => (started++, released);
     const all = runSideBySide([job, job, job, job], { cores: 1, busyCores: () => (samples++, busy) });
     await eventually(() => samples > 6, 'three samples');

@@ -64,9 +64,8 @@ export function below(folder: string, files: Files): Files {
 }
 
 function deflate(content: Content): Promise<Buffer> {
-  const known = deflated.get(content) ?? promisify(deflateRaw)(content.bytes, content.isCompressed ? { level: 0 } : {});
-  deflated.set(content, known);
-  return known;
+  const options = content.isCompressed ? { level: 0 } : {};
+  return deflated.getOrInsertComputed(content, () => promisify(deflateRaw)(content.bytes, options));
 }
 
 export async function zip(files: Files): Promise<Buffer> {

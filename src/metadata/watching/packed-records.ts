@@ -37,6 +37,7 @@ export class RecordPacker {
 
   text(value: string): void {
     let index = this.#textPlaces.get(value);
+    // oxlint-disable-next-line eslint-js/no-restricted-syntax -- Each text of a record passes here, and this is faster.
     if (index === undefined) {
       index = this.#texts.push(value) - 1;
       this.#textPlaces.set(value, index);

@@ -75,9 +75,8 @@ function describeCommand({ name, flags }: Verb, shared: readonly string[], first
   const byFirstUse = new Map<string, string[]>();
   for (const flag of flags.filter((each) => each !== '--help' && !shared.includes(each))) {
     const row = rowOf(help, flag).join().replace('with --engine etcd', 'etcd');
-    const first = firstUses.get(row) ?? name;
-    firstUses.set(row, first);
-    byFirstUse.set(first, [...(byFirstUse.get(first) ?? []), flag]);
+    const first = firstUses.getOrInsert(row, name);
+    byFirstUse.getOrInsert(first, []).push(flag);
   }
   const own = byFirstUse.get(name) ?? [];
   byFirstUse.delete(name);
