@@ -14,7 +14,7 @@ export class Warnings {
   }
 
   warn(cause: string, message: string): void {
-    if (this.#collected?.has(cause) === false) this.#collected.set(cause, message);
+    this.#collected?.getOrInsert(cause, message);
     if (this.#warnings.has(cause)) return;
     this.#warnings.set(cause, message);
     this.#send?.(cause, message);

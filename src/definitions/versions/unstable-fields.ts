@@ -20,8 +20,7 @@ const known = new WeakMap<object, ReadonlyMap<string, string>>();
 /** Throws if the initial value of such a field would be used. `isUsed`: by default, all are. */
 export function refuseUnstableFields(definition: AnyDefinition, isUsed: (field: string) => boolean = () => true): void {
   const { name, version, state } = definition;
-  const problems = known.get(state) ?? findProblems(() => definition.state());
-  known.set(state, problems);
+  const problems = known.getOrInsertComputed(state, () => findProblems(() => definition.state()));
   const owner = version === undefined ? `"${name}"` : `version ${version} of "${name}"`;
   for (const [field, problem] of problems) if (isUsed(field)) throw new TypeError(`In state() of ${owner}, ${problem}`);
 }

@@ -39,11 +39,10 @@ export class UnexpectedErrors {
     // A user's subclass inherits the name.
     if (thrown.constructor.name !== name) return false;
     const key = `${name} ${frames || String(thrown['message'])}`;
-    const isOwn =
-      this.#isOwn.get(key) ??
-      (this.#isConstructedByUser(name, thrown, repeat) || this.#isConstructedByReference(thrown, repeat));
-    this.#isOwn.set(key, isOwn);
-    return !isOwn;
+    return !this.#isOwn.getOrInsertComputed(
+      key,
+      () => this.#isConstructedByUser(name, thrown, repeat) || this.#isConstructedByReference(thrown, repeat),
+    );
   }
 
   /** The errors of V8 and Node do not go through the global constructor, and Conclave calls it from its own frames. */

@@ -63,11 +63,10 @@ export class UserWorkload<Machine extends StateMachine> implements Workload {
   /** `plan` only identifies the run, and seeds its choices. */
   createMachine(plan: object): WorkloadMachine {
     const { stateMachine, queries, compareSnapshots = true } = this.#options;
-    const run = this.#runs.get(plan) ?? {
+    const run = this.#runs.getOrInsertComputed(plan, () => ({
       machines: 0,
       queries: new QueryComparison(this.#drawQuery, digestValue(plan)),
-    };
-    this.#runs.set(plan, run);
+    }));
     run.machines += 1;
     const random = createRandom(run.machines);
     const globals = { ...this.#timers, Date: createSkewedDate(run.machines) };

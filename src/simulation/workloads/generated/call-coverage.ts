@@ -35,9 +35,11 @@ export class CallCoverage {
   }
 
   noteValue(argument: ArgumentValues, value: unknown): void {
-    const lists = this.#emptyLists.get(argument) ?? new Map<string, number | null>();
-    this.#emptyLists.set(argument, lists);
-    countEmptyLists(argument.name, value, lists);
+    countEmptyLists(
+      argument.name,
+      value,
+      this.#emptyLists.getOrInsertComputed(argument, () => new Map()),
+    );
   }
 
   noteChange(call: CommandCall, before: object, after: object, seed: number): void {

@@ -73,11 +73,9 @@ export class Field {
   }
 
   #child(place: string, name: string, partsOf: (schema: Schema) => (Schema | boolean | undefined)[]): Field {
-    const known = this.#children.get(place);
-    if (known !== undefined) return known;
-    const parts = this.#schemas.flatMap(partsOf).filter((part) => typeof part === 'object');
-    const child = new Field(name, this.#root, parts);
-    this.#children.set(place, child);
-    return child;
+    return this.#children.getOrInsertComputed(place, () => {
+      const parts = this.#schemas.flatMap(partsOf).filter((part) => typeof part === 'object');
+      return new Field(name, this.#root, parts);
+    });
   }
 }

@@ -20,9 +20,7 @@ export function matches(pattern: string | undefined, text: string): boolean {
 }
 
 export function backtrackingOf(pattern: string): Backtracking {
-  const backtracking = analysed.get(pattern) ?? analyse(pattern);
-  analysed.set(pattern, backtracking);
-  return backtracking;
+  return analysed.getOrInsertComputed(pattern, analyse);
 }
 
 /** JSON Schema has no flags, but these escapes need one. */

@@ -70,10 +70,8 @@ export class PositionAutomaton {
   #overlap(one: Position, other: Position): boolean {
     this.#countStep();
     const both = `(?=${one.source})(?:${other.source})`;
-    alphabet ??= Array.from({ length: ALPHABET_SIZE }, (_, code) => String.fromCodePoint(code)).join('');
-    const overlaps = this.#overlaps.get(both) ?? new RegExp(both, this.#flags).test(alphabet);
-    this.#overlaps.set(both, overlaps);
-    return overlaps;
+    const text = (alphabet ??= Array.from({ length: ALPHABET_SIZE }, (_, code) => String.fromCodePoint(code)).join(''));
+    return this.#overlaps.getOrInsertComputed(both, () => new RegExp(both, this.#flags).test(text));
   }
 
   #build(node: AST.Node): Fragment {
