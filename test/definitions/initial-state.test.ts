@@ -62,7 +62,8 @@ test("a cluster's log without commands begins again for other fields, and for a 
   const first = encodeFirstEntry(berlin);
   assert.is(replicaOf(lima, [first]).prepare(), null);
   for (const more of [{}, { version: 1 }, { version: 3 }]) {
-    const [one, other] = [define({ tax: 7 }, more), define({ tax: 19 }, more)];
+    const one = define({ tax: 7 }, more);
+    const other = define({ tax: 19 }, more);
     for (const started of [
       replicaOf(one, [first]),
       replicaOf(one, [], replicaOf(berlin, [first]).replica.snapshot()),

@@ -25,7 +25,7 @@ test('a data folder in the first format opens whole', () =>
     return withCluster('format 1', { stateMachine, dataDir }, checkStoredBank);
   }));
 
-for (const format of [1, 2, 3, 4] as const)
+for (const format of [1, 2, 3, 4, 5] as const)
   test(`generated logs of format ${format} give the results and the snapshot that they gave in its first release`, () => {
     const digests = (JSON.parse(readFileSync(RECORDED, 'utf8')) as Record<typeof format, string[]>)[format];
     assert.ok(digests.length > 0);

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connectStateMachine } from '../../src/index.ts';
+import agenda, { agendaAt } from '../support/machines/agenda-machine.ts';
 import bank from '../support/machines/bank-machine.ts';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.ts';
 import { putInEtcd, valuesInEtcd } from '../support/etcd/etcd-gateway.ts';
@@ -35,7 +36,7 @@ onCluster('new processes run previous until one upgrades, and older code then en
   await one.client(v2).pay(13);
   const refund = () => other.client(v2, { requestId: 'refund' }).refund();
   await rejects(refund(), /Version 1 .* no command "refund".*upgrade\(\)/);
-  await rejects(other.upgrade(), { code: 'InvalidArgument', stack: /13 is unlucky[^]*till\.[jt]s:\d+/ });
+  await rejects(other.upgrade(), { code: 'InvalidArgument', stack: /13 is unlucky[^]*till\.ts\?v2:\d+/ });
   assert.equal([await older.client(v1).pay(70), (await one.status()).version], [83, 1]);
 
   await Promise.all([one.upgrade(), one.upgrade()]);
@@ -69,6 +70,34 @@ onCluster('a prefix gets entries of format 2, which release 1.4.0 reads, until u
   await replica.upgrade();
   assert.ok((await formats()).has('conclave/5'));
 });
+
+onCluster(
+  'a prefix takes Temporal values from its first call on, but an older one only after upgrade()',
+  async (etcd) => {
+    const day = Temporal.PlainDate.from('2030-03-31');
+    const connectAt = (prefix: string, stateMachine: URL) =>
+      connectStateMachine({ ...optionsAt(etcd, 0, { prefix, proposalTimeoutMs: 60_000 }), stateMachine });
+    await using fresh = await connectAt('/fresh', agendaAt());
+    assert.is(String(await fresh.client(agenda).keep(day)), '2030-03-31');
+
+    const { endpoint } = await etcd.leader();
+    for (const { key, value } of storedKeys) await putInEtcd(endpoint, `/days/${key}`, value);
+    const bankAt = (search: string) => new URL(`../support/machines/bank-machine.ts?${search}`, import.meta.url);
+    await rejects(connectAt('/days', bankAt('opens')), /state\(\) has a value in state\.opens.*run conclave upgrade/);
+    await using one = await connectAt('/days', bankAt(''));
+    await using other = await connectAt('/days', bankAt(''));
+    await rejects(one.client(bank).note(day), {
+      code: 'InvalidArgument',
+      message: /Cannot call note\(\).*run conclave upgrade/,
+    });
+    await one.client(bank).note(null);
+    assert.is((await one.status()).hasOlderFormat, true);
+    await other.upgrade();
+    await one.client(bank).note(day);
+    await using later = await connectAt('/days', bankAt('opens'));
+    assert.is(String((await later.client(bank).notes()).at(-1)), '2030-03-31');
+  },
+);
 
 onCluster('up and status name the step for a prefix with an older format, until it is upgraded', async (etcd) => {
   const { endpoint } = await etcd.leader();

@@ -34,5 +34,5 @@ export function findChangedType(
 }
 
 function typeOf(value: unknown): string {
-  return hasItems(value) ? kindOf(value, STATE) : SINGLE_VALUE;
+  return hasItems(value) ? (kindOf(value, STATE) as string) : SINGLE_VALUE;
 }

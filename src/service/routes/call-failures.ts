@@ -11,7 +11,7 @@ import { toJsonValue } from '../../definitions/values/json-value.ts';
 
 const BUG_ERRORS = ['TypeError', 'ReferenceError'];
 const NOT_IN_JSON =
-  'Its schema takes a date, a bigint or bytes, but JSON has no such value. ' +
+  'Its schema takes a date, a Temporal value, a bigint or a typed array, but JSON has no such value. ' +
   'Declare a string instead, such as an ISO date, digits or Base64, and convert it in the handler.';
 
 export class HandlerFailures {

@@ -3,6 +3,7 @@ import { inspect } from 'node:util';
 import { uneval } from 'devalue';
 import { userFramesOf } from '../../base/errors/user-frames.ts';
 import { decodeRecord, decodeValue, encodeCall, type Failure, type Outcome } from '../../definitions/format.ts';
+import { leafTypeOf } from '../../definitions/values/leaves.ts';
 
 /** A command with its `this.index` and `this.now`, a query, or the switch to another version. */
 export type SimulatedCall = { readonly index: number; readonly now: number } & (
@@ -51,8 +52,13 @@ export function toEntry({ command, query, args, now }: HandlerCall): Uint8Array 
 /** A JavaScript expression with one call on each line. Unlike JSON, it keeps dates, Maps, bytes and bigints. */
 export function toSource(calls: readonly SimulatedCall[]): string {
   const lines = calls.map((call) =>
-    // oxlint-disable-next-line no-restricted-globals -- devalue would write a Buffer as a plain Uint8Array
-    uneval(call, (value, js) => Buffer.isBuffer(value) && js`Buffer.from(${[...value]})`),
+    uneval(call, (value, js) => {
+      const type = leafTypeOf(value);
+      // devalue would write a Buffer as a plain Uint8Array, and these two as strings that can lose something.
+      if (type?.name === 'Buffer') return js`Buffer.from(${[...(value as Uint8Array)]})`;
+      if (type?.name === 'Duration') return js`new Temporal.Duration(...${type.toParts(value as object)})`;
+      return type?.name === 'ZonedDateTime' && js`new Temporal.ZonedDateTime(...${type.toParts(value as object)})`;
+    }),
   );
   return `[\n${lines.map((line) => `  ${line},\n`).join('')}]`;
 }

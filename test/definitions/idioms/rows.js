@@ -15,8 +15,8 @@
 const ARE_NOT_STORED =
   'is not stored, since only a plain object keeps its fields. Use set() for a Map, add() for a Set, or a plain object.';
 const NO_SPECIAL_FIELDS = 'is a draft, which cannot be frozen or get special properties.';
-const UNSUPPORTED =
-  'cannot be replicated. Use primitives, plain objects, arrays, Map, Set, Date, Uint8Array or Buffer.';
+const unsupportedIn = (format) =>
+  `cannot be replicated. Use primitives, plain objects, arrays, Map, Set, Date, ${format < 5 ? 'Uint8Array' : 'Temporal values, typed arrays'} or Buffer.`;
 
 /** From format 3 on, the command fails. Before, it acts `like` one without that field. */
 const losesField =
@@ -467,7 +467,7 @@ const LIBRARIES = {
   },
   'decimal.js: an instance': {
     run: ({ user }, { Decimal }) => void (user.total = new Decimal(1)),
-    expects: () => ({ error: `state.user.total is an instance of Decimal, which ${UNSUPPORTED}` }),
+    expects: ({ format }) => ({ error: `state.user.total is an instance of Decimal, which ${unsupportedIn(format)}` }),
   },
   xstate: {
     run(state, { xstate }) {

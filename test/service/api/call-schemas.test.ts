@@ -171,7 +171,7 @@ test('z.json() becomes the schema that allows everything', () => {
   assert.not.match(JSON.stringify(callsDocument(definition, definition)), 'anyOf');
 });
 
-test('a schema for a date, a bigint or bytes is recognized, in any library and at any depth', () => {
+test('a schema for a date, a Temporal value, a bigint or a typed array is recognized, in any library and at any depth', () => {
   const day = '2030-01-01';
   const rows: [StandardSchema, refused: unknown, expected: boolean][] = [
     [z.date().min(new Date(day)), day, true],
@@ -181,6 +181,13 @@ test('a schema for a date, a bigint or bytes is recognized, in any library and a
     [z.object({ files: z.array(z.custom((value) => Buffer.isBuffer(value))) }), { files: [''] }, true],
     [v.array(v.union([v.date(), v.null()])), [day, day], true],
     [type({ from: 'Date', to: 'bigint | null' }), { from: day, to: 1 }, true],
+    [z.array(z.instanceof(Temporal.PlainDate)), [day, day], true],
+    [v.object({ at: v.instance(Temporal.Instant) }), { at: day }, true],
+    [type.instanceOf(Temporal.Duration), 'PT1H', true],
+    [z.custom((value) => value instanceof Temporal.PlainTime), '09:00', true],
+    [z.string().transform((text) => Temporal.PlainDate.from(text)), day, true],
+    [type.instanceOf(Int32Array), [1], true],
+    [z.iso.duration(), 'an hour', false],
     [z.iso.date(), 'today', false],
     [type('string.date'), 'today', false],
     [z.object({ note: z.string().optional() }), 1, false],

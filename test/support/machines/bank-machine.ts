@@ -1,11 +1,18 @@
-/** A defined state machine. With `?without=NAME` in its URL it lacks that command, and `?name=NAME` renames it. */
+/**
+ * A defined state machine. With `?without=NAME` in its URL it lacks that command, `?name=NAME` renames it, and `?opens`
+ * adds a Temporal value to its state.
+ */
 import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 const { searchParams } = new URL(import.meta.url);
 
 const bank = defineStateMachine({
   name: searchParams.get('name') ?? 'bank',
-  state: () => ({ balances: new Map<string, number>(), notes: [] as unknown[] }),
+  state: () => ({
+    balances: new Map<string, number>(),
+    notes: [] as unknown[],
+    ...(searchParams.has('opens') && { opens: new Temporal.PlainTime(9) }),
+  }),
   commands: {
     deposit({ balances }, account: string, amount: number) {
       const balance = (balances.get(account) ?? 0) + amount;

@@ -2,6 +2,7 @@
 import { findProblem, isOptional, keysOf, validateCopy } from '../../../definitions/calls/arguments.ts';
 import { lenientJsonSchemaOf } from '../../../definitions/calls/json-schemas.ts';
 import type { StandardSchema } from '../../../definitions/definition.ts';
+import { EXAMPLE_TYPES } from '../../../definitions/values/examples.ts';
 import type { Draw } from '../user-options.ts';
 import { Field } from './field.ts';
 import type { Schema } from './schema.ts';
@@ -13,6 +14,8 @@ const ATTEMPTS = 100;
 const USUAL_ATTEMPTS = 4;
 /** A part is redrawn in between, but a new beginning also drops optional parts that can never be valid. */
 const ATTEMPTS_PER_VALUE = 50;
+/** The last attempts for each value try Temporal values and typed arrays, one type after another. */
+const FIRST_RESORT = ATTEMPTS_PER_VALUE - EXAMPLE_TYPES.length;
 
 export class ArgumentValues {
   readonly name: string;
@@ -23,6 +26,8 @@ export class ArgumentValues {
   readonly #standard: StandardSchema;
   readonly #schema: Schema;
   readonly #field: Field;
+  /** So that a run searches only once for each place's type. */
+  readonly #knownResorts = new Map<Field, string>();
 
   constructor(name: string, standard: StandardSchema) {
     this.name = name;
@@ -34,18 +39,27 @@ export class ArgumentValues {
     this.#field = new Field(name, this.#schema);
   }
 
+  beginRun(): void {
+    this.#knownResorts.clear();
+  }
+
   /** Undefined if it finds no valid value. */
   draw(random: Draw, choose: ChooseScalar): unknown {
-    const builder = new ValueBuilder(this.#schema, random, choose);
+    const builder = new ValueBuilder(this.#schema, random, choose, this.#knownResorts);
     let value: unknown;
     for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
       builder.isFresh = attempt >= USUAL_ATTEMPTS;
+      builder.lastResort = EXAMPLE_TYPES[(attempt % ATTEMPTS_PER_VALUE) - FIRST_RESORT];
       const paths = attempt % ATTEMPTS_PER_VALUE === 0 ? [] : this.#invalidPaths(value);
-      if (paths.length === 0 || !paths.every((path) => builder.redraw(value, path)))
+      if (paths.length === 0 || !paths.every((path) => builder.redraw(value, path))) {
+        builder.resorts.clear();
         value = builder.draw(this.#field, this.#schema, 0);
+      }
       const problem = findProblem(this.name, this.#standard, value);
       if (problem === null || this.problem === undefined) this.problem = problem;
-      if (problem === null) return value;
+      if (problem !== null) continue;
+      for (const [field, type] of builder.resorts) this.#knownResorts.set(field, type);
+      return value;
     }
     return undefined;
   }

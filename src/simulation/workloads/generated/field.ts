@@ -9,7 +9,7 @@ const MAX_POLYNOMIAL_LENGTH = 256;
 /** The keywords whose schemas judge the same value as their parent. */
 const SAME_VALUE = /^(\$ref|anyOf|oneOf|allOf|not|if|then|else)\b/;
 
-/** An argument or a field. Beside the types of JSON, it can be a `date` or a `bigint`. */
+/** An argument or a field. Beside the types of JSON, it can be a `date`, a `bigint` or one of `EXAMPLE_TYPES`. */
 export interface Scalar {
   readonly field: Field;
   readonly type: string;

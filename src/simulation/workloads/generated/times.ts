@@ -1,4 +1,5 @@
-/** Draws times near the caller's clock, as dates, ISO strings or Unix milliseconds. */
+/** Draws times near the caller's clock, as dates, Temporal values, ISO strings or Unix milliseconds. */
+import { EXAMPLE_TYPES, exampleOf } from '../../../definitions/values/examples.ts';
 import type { Draw } from '../user-options.ts';
 import { suitsNumber } from './numbers.ts';
 import { matches } from './patterns.ts';
@@ -9,6 +10,11 @@ const DAY_MS = 24 * HOUR_MS;
 /** A run's times are a few multiples of one unit, so that they meet. Those of five hours span a whole day. */
 const UNITS_MS = [1_000, 60_000, 900_000, HOUR_MS, 5 * HOUR_MS, DAY_MS];
 const EXACTLY_NOW_RATE = 0.1;
+/** 29 February 2032. */
+const LEAP_DAY_UNIX_MS = 1_961_625_600_000;
+const LEAP_DAY_RATE = 0.03;
+const DAY_TYPES = ['PlainDate', 'PlainMonthDay', 'PlainYearMonth'];
+const TIME_ZONES = ['UTC', 'Europe/Berlin', 'America/New_York'];
 /** Only its name suggests that a number is a time, so it gets other values too. */
 const NUMBER_AS_TIME_RATE = 0.7;
 const TIME_NAME =
@@ -24,10 +30,17 @@ export function drawTimeUnitMs(random: Draw): number {
   return random.pick(UNITS_MS);
 }
 
-/** Undefined if the scalar takes no time, or gets another value for once. */
+/** Undefined if the scalar takes no time, or gets another value for once. Also draws the types of `exampleOf`. */
 export function drawTime(random: Draw, scalar: Scalar, now: number, usualUnitMs: number): unknown {
-  const unitMs = scalar.schema.format === 'date' ? DAY_MS : usualUnitMs;
-  const unixMs = random.chance(EXACTLY_NOW_RATE) ? now : now - (now % unitMs) + random.integer(-1, 6) * unitMs;
+  const isDay = scalar.schema.format === 'date' || DAY_TYPES.includes(scalar.type);
+  const unitMs = isDay ? DAY_MS : usualUnitMs;
+  const nearMs = random.chance(EXACTLY_NOW_RATE) ? now : now - (now % unitMs) + random.integer(-1, 6) * unitMs;
+  const unixMs = isDay && random.chance(LEAP_DAY_RATE) ? LEAP_DAY_UNIX_MS : nearMs;
+  if (EXAMPLE_TYPES.includes(scalar.type)) {
+    const elements = Array.from({ length: random.integer(0, 5) }, () => random.integer(0, 4));
+    const durationMs = random.integer(0, 6) * unitMs;
+    return exampleOf(scalar.type, { unixMs, timeZone: random.pick(TIME_ZONES), durationMs, elements });
+  }
   const forms = formsOf(scalar, unixMs);
   if (forms.length === 0 || (typeof forms[0] === 'number' && !random.chance(NUMBER_AS_TIME_RATE))) return undefined;
   return random.pick(forms);

@@ -18,13 +18,20 @@ const EXTRA_ELEMENTS = [0, 0, 1, 1, 2, 3];
 
 export class ValueBuilder {
   isFresh = false;
+  /** One of `EXAMPLE_TYPES`, for the places without a type whose other values the schema has refused. */
+  lastResort: string | undefined;
+  /** The places that have such a type in the present value. */
+  readonly resorts = new Map<Field, string>();
+  readonly #knownResorts: ReadonlyMap<Field, string>;
   readonly #root: Schema;
   readonly #random: Draw;
   readonly #choose: ChooseScalar;
   /** For each object and array, by key: draws that part again. */
   readonly #parts = new Map<unknown, ReadonlyMap<string, () => unknown>>();
 
-  constructor(root: Schema, random: Draw, choose: ChooseScalar) {
+  /** `knownResorts`: those of earlier valid values. */
+  constructor(root: Schema, random: Draw, choose: ChooseScalar, knownResorts: ReadonlyMap<Field, string>) {
+    this.#knownResorts = knownResorts;
     this.#root = root;
     this.#random = random;
     this.#choose = choose;
@@ -52,9 +59,18 @@ export class ValueBuilder {
     if (parts.length > 0) return this.draw(field, parts.reduce(merge, schema), depth);
     const values = 'const' in schema ? [schema['const']] : (schema.enum ?? []);
     if (values.length > 0) return this.#random.pick(values);
+    return this.#drawOfType(field, this.#chooseType(field, schema, depth), schema, depth);
+  }
+
+  #chooseType(field: Field, schema: Schema, depth: number): string {
+    const resort = schema.type === undefined ? (this.lastResort ?? this.#knownResorts.get(field)) : undefined;
+    if (resort !== undefined) {
+      this.resorts.set(field, resort);
+      return resort;
+    }
+    this.resorts.delete(field);
     const isRare = this.isFresh && depth < MAX_REFERENCES && this.#random.chance(RARE_TYPE_RATE);
-    const types = [schema.type ?? (isRare ? RARE_TYPES : UNKNOWN_TYPES)].flat();
-    return this.#drawOfType(field, this.#random.pick(types), schema, depth);
+    return this.#random.pick([schema.type ?? (isRare ? RARE_TYPES : UNKNOWN_TYPES)].flat());
   }
 
   #drawOfType(field: Field, type: string, schema: Schema, depth: number): unknown {
