@@ -40,6 +40,12 @@ test('the first command covers the fields that the log names, also if it throws'
   assert.equal(compare(berlin, define({ added: 1, zone: 'Berlin' }), [first, PASS]), [true, true]);
 });
 
+test('the error of a wrong state() is left to the replica', () => {
+  const wrong = defineStateMachine({ name: 'shop', state: () => JSON.parse('') as object, commands });
+  assert.not.throws(() => encodeFirstEntry(wrong));
+  assert.throws(wrong, /JSON/);
+});
+
 test('a log that an earlier format has begun keeps its hashes, also after an upgrade', () => {
   const first = encodeCall(BuiltInCommand.upgrade, [{ from: null, through: [], to: 1, commands: null }], 0, 4);
   const upgrade = must(replicaOf(berlin, [first]).prepare(true), 'an upgrade');
