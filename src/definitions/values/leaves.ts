@@ -39,7 +39,8 @@ const DATE_PROTOTYPE: object = Date.prototype;
 /** Undefined for any other value, also for an instance of a subclass. */
 export function leafTypeOf(value: unknown): LeafType | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
-  const prototype = Reflect.getPrototypeOf(value);
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype === DATE_PROTOTYPE) return isDate(value) ? DATE : undefined;
   if (prototype === Object.prototype || prototype === null || Array.isArray(value)) return undefined;
   const type = BY_NAME.get(classNameOf(prototype));
   return type?.is(value) === true ? type : undefined;
