@@ -41,7 +41,8 @@ const REFUSED: Record<string, (state: Sample) => unknown> = {
   'state.map[…] is a symbol': ({ map }) => void map.set(Symbol(), 1),
   'state.list[2] is an instance of RegExp': ({ list }) => list.push(/a/),
   'state.list[2] is an instance of Queue': ({ list }) => list.push(new (class Queue extends Map {})()),
-  'state.fields["a b"] is an instance of Float32Array': ({ fields }) => void (fields['a b'] = new Float32Array()),
+  'state.fields["a b"] is an instance of DataView': ({ fields }) =>
+    void (fields['a b'] = new DataView(new ArrayBuffer(1))),
   'state.fields.self.self is a circular reference': ({ fields }) => void (fields['self'] = fields),
   'state.fields.__proto__ cannot be a field': ({ fields }) => (fields['__proto__'] = {}),
   'state.list is an array, and cannot get the index or length -1': ({ list }) => (list[-1] = 1),
