@@ -4,6 +4,7 @@
  * evaluated. The wording of messages is left out too.
  */
 import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Instrumenter } from '@stryker-mutator/instrumenter';
 import { must } from '../../src/base/errors/assert.ts';
@@ -56,7 +57,8 @@ const instrument = (files: Parameters<Instrumenter['instrument']>[0]): ReturnTyp
     excludedMutations: [],
     ignorers: [ignorer],
   });
-const readSource = (source: string): string => readFileSync(new URL(source, root), 'utf8');
+/** Without its types, since the instrumenter would skip each expression with `as`. */
+const readSource = (source: string): string => stripTypeScriptTypes(readFileSync(new URL(source, root), 'utf8'));
 const identityOf = ({ fileName, location, replacement }: Mutation): string =>
   JSON.stringify([fileName, location, replacement]);
 

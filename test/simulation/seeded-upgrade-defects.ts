@@ -7,8 +7,8 @@ export const UPGRADE_DEFECTS: readonly SeededDefect[] = [
   {
     ...UPGRADE,
     name: 'a restored snapshot does not bring its version',
-    text: 'this.#inForce = inForce;',
-    replacement: '',
+    text: 'adopt(running, stored)); this.#inForce = inForce;',
+    replacement: 'adopt(running, stored));',
   },
   {
     ...UPGRADE,
