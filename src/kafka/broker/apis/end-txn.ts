@@ -19,7 +19,7 @@ export const endTxnHandler = defineHandler({
   authorize: ({ transactionalId }, access) => access.transactionalId(Operation.Write, transactionalId),
   errorResponse: topLevelError,
   handle(exchange) {
-    const { request, respond, broker, header } = exchange;
+    const { request, respond, broker, header, connection } = exchange;
     const { transactionalId, producerId, producerEpoch, committed: commits } = request;
     const refusal = coordinatorErrorOf(exchange, transactionalId);
     const unusedProducerId = broker.takeProducerId();
@@ -50,8 +50,11 @@ export const endTxnHandler = defineHandler({
     }
     // The epoch does not tell the transactions of an older client apart. A proposal may be applied after the client has
     // retried elsewhere and begun its next transaction, so it names the one that is open now.
+    const wasClosed = connection?.isClosed;
     broker.shell.callStore('query', [{ type: 'get_transaction', transactionalId }], (result) => {
-      if ('error' in result) respond({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE });
+      // If the client has left during this read, the number may already be that of its next transaction.
+      const hasLeft = connection?.isClosed !== wasClosed;
+      if ('error' in result || hasLeft) respond({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE });
       else end({ number: (result.value.value as DescribedTransaction | undefined)?.number ?? 0 });
     });
   },

@@ -2,6 +2,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readTransactions } from '../../../../src/kafka/broker/apis/shared/transactions.ts';
+import { dispatch } from '../../../../src/kafka/broker/connection/dispatch.ts';
 import { addPartitionsToTxn } from '../../../../src/kafka/protocol/schemas/transactions.ts';
 import type { DescribedTransaction } from '../../../../src/metadata/transactions/queries.ts';
 import type { Cluster } from '../../../../src/index.ts';
@@ -127,43 +128,63 @@ test('a transaction is described as complete once EndTxn has responded', () => {
   assert.equal(states, ['CompleteCommit']);
 });
 
-for (const committed of [true, false]) {
-  test(`an old ${committed ? 'commit' : 'abort'} that reaches the metadata late leaves the next transaction open`, () => {
-    const network = new BrokerNetwork(2);
-    network.metadata.accept('create_topic', { name: 'orders', partitions: 1, replicationFactor: 1 });
-    network.publish();
-    network.settle();
-    const transactionalId = 'shop';
-    const identity = network.ask(1, initProducerId, { transactionalId, transactionTimeoutMs: 600_000 });
-    const producer = { transactionalId, ...identity };
-    const begin = () =>
-      network.ask(
-        2,
-        addPartitionsToTxn,
-        { ...producer, topics: [{ name: 'orders', partitions: [0] }] },
-        { version: 3 },
-      );
-    const end = (id: number) => network.ask(id, endTxn, { ...producer, committed }, { version: 4 }).errorCode;
-    begin();
-
-    const { shell } = network.broker(1);
-    const { callStore } = shell;
-    const late: (() => void)[] = [];
-    const delayProposals: typeof callStore = (method, parameters, done) => {
-      if (method === 'propose') {
-        late.push(() => callStore(method, parameters, () => undefined));
-        done({ error: { code: 'OutcomeUnknown', message: 'The store has not responded.' } });
-      } else callStore(method, parameters, done);
-    };
-    Object.assign(shell, { callStore: delayProposals });
-    assert.equal([end(1), late.length], [ErrorCode.COORDINATOR_NOT_AVAILABLE, 1]);
+/** A producer of the older protocol, with its first transaction open. */
+function beginOldTransaction(committed: boolean) {
+  const network = new BrokerNetwork(2);
+  network.metadata.accept('create_topic', { name: 'orders', partitions: 1, replicationFactor: 1 });
+  network.publish();
+  network.settle();
+  const transactionalId = 'shop';
+  const identity = network.ask(1, initProducerId, { transactionalId, transactionTimeoutMs: 600_000 });
+  const producer = { transactionalId, ...identity };
+  const request = { ...producer, committed };
+  const begin = () =>
+    network.ask(2, addPartitionsToTxn, { ...producer, topics: [{ name: 'orders', partitions: [0] }] }, { version: 3 });
+  const end = (id: number) => network.ask(id, endTxn, request, { version: 4 }).errorCode;
+  /** Retries at broker 2 and begins the next transaction, which `late` must leave open. */
+  const overtake = (late: (() => void)[]): void => {
     assert.is(end(2), ErrorCode.NONE);
     begin();
+    assert.is(late.length, 1);
     late[0]?.();
     network.settle();
     const { number, state } = network.metadata.ask('get_transaction', { transactionalId }) as DescribedTransaction;
     assert.equal({ number, state }, { number: 2, state: 'Ongoing' });
+  };
+  begin();
+  return { broker: network.broker(1), request, end, overtake };
+}
+
+for (const committed of [true, false]) {
+  test(`an old ${committed ? 'commit' : 'abort'} that reaches the metadata late leaves the next transaction open`, () => {
+    const { broker, end, overtake } = beginOldTransaction(committed);
+    const { callStore } = broker.shell;
+    const late: (() => void)[] = [];
+    const delayProposals: typeof callStore = (method, parameters, done) => {
+      if (method !== 'propose') return callStore(method, parameters, done);
+      late.push(() => callStore(method, parameters, () => undefined));
+      done({ error: { code: 'OutcomeUnknown', message: 'The store has not responded.' } });
+    };
+    Object.assign(broker.shell, { callStore: delayProposals });
+    assert.is(end(1), ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    overtake(late);
   });
 }
+
+test('an old commit whose client has left during the read of its number leaves the next transaction open', () => {
+  const { broker, request, overtake } = beginOldTransaction(true);
+  const { callStore } = broker.shell;
+  const late: (() => void)[] = [];
+  const delayOnce: typeof callStore = (method, parameters, done) => {
+    late.push(() => callStore(method, parameters, done));
+    Object.assign(broker.shell, { callStore });
+  };
+  Object.assign(broker.shell, { callStore: delayOnce });
+  const connection = { isClosed: false };
+  const header = { apiKey: endTxn.key, version: 4, correlationId: 0, clientId: null };
+  dispatch(broker, { header, api: endTxn, message: request }, () => undefined, connection);
+  connection.isClosed = true;
+  overtake(late);
+});
 
 test.run();
