@@ -179,7 +179,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
     row: 102,
     name: 'hashes are published without a compare-and-swap',
     file: 'etcd/log/hash-publishing',
-    text: ', { key: keys.lastHashed, value: this.#lastHashed }',
+    text: ', { key: keys.lastHashed, value: expected }',
     replacement: '',
     detector: 'etcd divergence',
   },

@@ -16,10 +16,10 @@ export class Prefix {
   nowMs = 0;
 
   /** The first process becomes the controller. */
-  start(config: Partial<EtcdLogConfig> = {}): DrivenLog {
+  start(config: Partial<EtcdLogConfig> = {}, waitMs?: number): DrivenLog {
     const log = new DrivenLog(this, { writer: writerOf(this.#logs.length + 1), ...config });
     this.#logs.push(log);
-    this.wait();
+    this.wait(waitMs);
     return log;
   }
 

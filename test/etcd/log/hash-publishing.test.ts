@@ -142,6 +142,41 @@ test('a value of another form in the key of the last hashed index is replaced', 
   assert.is(releasedBy(other), 2);
 });
 
+test('a process that has joined an empty prefix and has appended nothing can publish', () => {
+  const prefix = new Prefix();
+  const [one, other] = [prefix.start(BANK, 0), prefix.start(BANK, 0)];
+  prefix.wait();
+  one.write(['a']);
+  prefix.wait();
+  send(other, hashesOf(22), true);
+  prefix.wait();
+  assert.equal([storedIn(prefix), releasedBy(other)], [hashesOf(22), 2]);
+});
+
+test('a process whose prefix was deleted ends at its next publication', () => {
+  const { prefix, one, other } = start();
+  one.isPaused = true;
+  write(prefix, { kind: 'delete', key: '', to: '~' });
+  send(other, hashesOf(22));
+  prefix.wait();
+  assert.equal([storedIn(prefix), releasedBy(other), other.end], [[], 1, 'CorruptLog']);
+});
+
+test('a read of the hashes that etcd refuses is repeated only after a pause', () => {
+  const { prefix, other } = start();
+  send(other, hashesOf(22), true);
+  let refusals = 0;
+  for (let tick = 0; tick < 25; tick += 1) {
+    other.failure = { kind: 'refused', isPerformed: false };
+    prefix.wait(1);
+    if ((other as DrivenLog).failure === null) refusals += 1;
+  }
+  other.failure = null;
+  assert.is(refusals, 2);
+  prefix.wait(PAUSE_MS);
+  assert.is(releasedBy(other), 2);
+});
+
 test('many hashes are published in several keys', () => {
   const { prefix, other } = start();
   const hashes = hashesOf(...Array.from({ length: 20_000 }, (_, place) => place));
