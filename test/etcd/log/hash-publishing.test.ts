@@ -144,7 +144,8 @@ test('a value of another form in the key of the last hashed index is replaced', 
 
 test('a process that has joined an empty prefix and has appended nothing can publish', () => {
   const prefix = new Prefix();
-  const [one, other] = [prefix.start(BANK, 0), prefix.start(BANK, 0)];
+  const one = prefix.start(BANK, 0);
+  const other = prefix.start(BANK, 0);
   prefix.wait();
   one.write(['a']);
   prefix.wait();
@@ -167,14 +168,41 @@ test('a read of the hashes that etcd refuses is repeated only after a pause', ()
   send(other, hashesOf(22), true);
   let refusals = 0;
   for (let tick = 0; tick < 25; tick += 1) {
-    other.failure = { kind: 'refused', isPerformed: false };
+    const failure = (other.failure = { kind: 'refused', isPerformed: false } as const);
     prefix.wait(1);
-    if ((other as DrivenLog).failure === null) refusals += 1;
+    if (other.failure !== failure) refusals += 1;
   }
   other.failure = null;
   assert.is(refusals, 2);
   prefix.wait(PAUSE_MS);
   assert.is(releasedBy(other), 2);
+});
+
+test('a process whose hash has differed publishes again once its state is forced', () => {
+  const { prefix, one, other } = start();
+  send(one, hashesOf(22));
+  prefix.wait();
+  one.isPaused = true;
+  send(other, hashesOf(0));
+  other.step({ kind: 'takeOver' });
+  prefix.wait(20_000);
+  const index = (other.toStore('stateAccepted')[0]?.index ?? 0) + 1;
+  send(other, [[index, 66]]);
+  prefix.wait();
+  assert.equal([storedIn(prefix).at(-1), releasedBy(other)], [[index, 66], index]);
+});
+
+test('the published hashes of applied entries are forgotten, and read again if a result waits for them', () => {
+  for (const hash of [22, 0]) {
+    const { prefix, one, other } = start();
+    send(one, hashesOf(22));
+    prefix.wait();
+    other.fromStore({ kind: 'pull', bytes: 1, appliedIndex: 2 });
+    send(other, hashesOf(hash));
+    assert.is(releasedBy(other), 1);
+    prefix.wait();
+    assert.equal([releasedBy(other), other.toStore('hashDiffers').length], hash === 22 ? [2, 0] : [1, 1]);
+  }
 });
 
 test('many hashes are published in several keys', () => {

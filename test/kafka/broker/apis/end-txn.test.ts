@@ -161,9 +161,10 @@ for (const committed of [true, false]) {
     const { callStore } = broker.shell;
     const late: (() => void)[] = [];
     const delayProposals: typeof callStore = (method, parameters, done) => {
-      if (method !== 'propose') return callStore(method, parameters, done);
-      late.push(() => callStore(method, parameters, () => undefined));
-      done({ error: { code: 'OutcomeUnknown', message: 'The store has not responded.' } });
+      if (method === 'propose') {
+        late.push(() => callStore(method, parameters, () => undefined));
+        done({ error: { code: 'OutcomeUnknown', message: 'The store has not responded.' } });
+      } else callStore(method, parameters, done);
     };
     Object.assign(broker.shell, { callStore: delayProposals });
     assert.is(end(1), ErrorCode.COORDINATOR_NOT_AVAILABLE);
