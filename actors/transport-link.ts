@@ -112,7 +112,7 @@ class TransportLink implements TransportLinkControl {
   #startTimer(wakeUp: number | null): void {
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#wakeUp = wakeUp;
-    // After a stall the wake-up may be overdue. Newer Nodes warn of a negative delay.
+    // After a stall the wake-up may be overdue. Node warns of a negative delay.
     const delayMs = wakeUp === null ? null : Math.max(0, Math.ceil(wakeUp - performance.now()));
     this.#timer = delayMs === null ? null : setTimeout(this.#wake, delayMs);
   }

@@ -12,8 +12,9 @@ const measuring = new WeakMap<FileOptions, Promise<number>>();
 
 /** How long one step of a start from these files may take. Unreadable files are refused when they are opened. */
 export async function measureStepMs(files: FileOptions): Promise<number> {
-  const bytes = measuring.get(files) ?? writtenBytes(files.dataDir).finally(() => measuring.delete(files));
-  measuring.set(files, bytes);
+  const bytes = measuring.getOrInsertComputed(files, () =>
+    writtenBytes(files.dataDir).finally(() => measuring.delete(files)),
+  );
   return stepTimeoutMs(await bytes);
 }
 

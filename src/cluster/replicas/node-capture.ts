@@ -32,9 +32,7 @@ export class NodeCapture {
   }
 
   async read(form: CaptureForm): Promise<Buffer> {
-    const slices: Uint8Array[] = [];
-    for await (const slice of this.slices(form)) slices.push(slice);
-    return Buffer.concat(slices);
+    return Buffer.concat(await Array.fromAsync(this.slices(form)));
   }
 
   release(): void {

@@ -70,9 +70,7 @@ export function createProposer(router: Router, checkNode?: (id: number) => unkno
   }
 
   function writerOf(nodeId: number | null): Writer {
-    let writer = writers.get(nodeId);
-    if (writer === undefined) writers.set(nodeId, (writer = { nodeId, session: null }));
-    return writer;
+    return writers.getOrInsertComputed(nodeId, () => ({ nodeId, session: null }));
   }
 
   function readCall(options: object | undefined, method: string, isWrapped: boolean): CallArguments {
