@@ -25,16 +25,20 @@ export interface CallDrillOptions<Prepared = unknown, Result = unknown> extends 
   check?: (cluster: Cluster, context: CallDrillContext<Prepared, Result>) => unknown;
   /** The names of the methods to hit. Default: all that `run` calls. */
   calls?: string | readonly string[];
+  /** How many calls of each method get every error. Later writes get only `OutcomeUnknown`. Default: 3. */
+  callsPerMethod?: number;
   /** The limit for `setUp`, `run` and `check` together. Default: 30,000. */
   runTimeoutMs?: number;
   /** Accepted, so that a drill can share its options with a test cluster. Every run gets a new cluster. */
   betweenTests?: 'clear' | 'reset' | 'keep';
 }
 
-/** Both are lists of options of `disturbCalls()`. */
+/** Its lists have options of `disturbCalls()`. */
 export interface CallDrillReport {
   /** The faults that have hit a call, and that the program has survived. */
   readonly tried: CallFault[];
   /** The faults that have hit nothing, since their run made fewer calls. */
   readonly notReached: CallFault[];
+  /** The number of calls that no fault was meant to hit, since they come too late among those of their method. */
+  readonly leftOut: number;
 }

@@ -6,9 +6,11 @@ import { fileURLToPath } from 'node:url';
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { countLeftOut, planFaults, type CallCounts } from '../../../src/drill/calls/call-plan.ts';
 import { drillCalls, type Cluster, type ClusterError } from '../../../src/index.ts';
 import { startProgram } from '../../support/cli/command.ts';
 import bank from '../../support/machines/bank-machine.ts';
+import { warningsOf } from '../../support/warnings.ts';
 
 const test = suite('drillCalls()');
 
@@ -31,7 +33,7 @@ async function retry<Result>(call: (options: object) => Promise<Result>): Promis
 const deposit = (cluster: Cluster) => retry((options) => cluster.client(bank, options).deposit('ann', 1));
 
 test("a correct program passes each error of a method's first three calls, and a slow first call", async () => {
-  const { tried, notReached } = await drillCalls({
+  const { tried, notReached, leftOut } = await drillCalls({
     stateMachine,
     setUp: deposit,
     async run(cluster) {
@@ -45,11 +47,41 @@ test("a correct program passes each error of a method's first three calls, and a
     tried.map((fault) => Object.values(fault).join(' ')),
     [
       ...['', ' 1', ' 2'].flatMap((skip) => ofWrite.map((error) => `deposit ${error}${skip}`)),
+      'deposit OutcomeUnknown false 3',
+      'deposit OutcomeUnknown true 3',
       'deposit OutcomeUnknown true 5000',
       ...['Timeout', 'Overloaded', 'Timeout 5000'].map((error) => `balance ${error}`),
     ],
   );
-  assert.equal(notReached, []);
+  assert.equal([notReached, leftOut], [[], 0]);
+});
+
+test('later writes get OutcomeUnknown up to the twentieth, and the others are left out', () => {
+  const countsOf = (calls: number, isWrite: boolean): CallCounts =>
+    new Map([['Timeout', calls], ...(isWrite ? [['OutcomeUnknown', calls] as const] : [])]);
+  const lastHit = (counts: CallCounts, callsPerMethod: number): number =>
+    1 + Math.max(...planFaults('any', counts, callsPerMethod).map(({ skip = 0 }) => skip));
+  for (const [calls, isWrite, callsPerMethod, hit] of [
+    [25, true, 3, 20],
+    [25, true, 22, 22],
+    [25, false, 3, 3],
+    [25, false, 1, 1],
+    [2, true, 2 ** 40, 2],
+  ] as const) {
+    const counts = countsOf(calls, isWrite);
+    assert.is(lastHit(counts, callsPerMethod), hit);
+    assert.equal(countLeftOut(counts, callsPerMethod), { calls: calls - hit, writes: isWrite ? calls - hit : 0 });
+  }
+});
+
+test('a write that is left out causes a warning, and a read does not', async () => {
+  const run = async (cluster: Cluster): Promise<void> => {
+    const store = cluster.store();
+    for (let id = 1; id <= 21; id += 1) await retry((options) => store.registerBroker(brokerOf(id), options));
+    for (let count = 0; count < 3; count += 1) await retry((options) => store.listTopics(options));
+  };
+  const warnings = await warningsOf(async () => assert.is((await drillCalls({ run, callsPerMethod: 1 })).leftOut, 3));
+  assert.match(warnings.join(), /left out the last 1 of registerBroker\(\)\. .*callsPerMethod/);
 });
 
 test("it names each method's first failure with its line, and a late write lands before check", async () => {
