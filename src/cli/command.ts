@@ -20,7 +20,14 @@ export async function main(): Promise<number> {
     // Deferred, so that it is printed after the full-screen view has closed.
     if (process.stderr.isTTY) setImmediate(() => process.stderr.write('\nStopping; Ctrl-C again ends it at once\n'));
   });
-  endWithReader('conclave');
+  // A closed pipe ends the work as cleanly as Ctrl-C does.
+  const outputLost = new AbortController();
+  const ended = Promise.withResolvers<void>();
+  endWithReader('conclave', () => {
+    outputLost.abort();
+    return ended.promise;
+  });
+  const interrupt = AbortSignal.any([interrupts.signal, outputLost.signal]);
   try {
     const request = parseCommandLine(process.argv.slice(2), {
       stdout: (text) => process.stdout.write(text),
@@ -32,13 +39,14 @@ export async function main(): Promise<number> {
     const { env } = process;
     const stdout = screenOf(process.stdout, env);
     const stderr = screenOf(process.stderr, env);
-    const terminal = { stdout, stderr, environment: env, interrupt: interrupts.signal };
+    const terminal = { stdout, stderr, environment: env, interrupt };
     return await answer(request, terminal, interrupts);
   } catch (error) {
-    if (interrupts.received === undefined) remark(process.stderr, describeError(error));
+    if (!interrupt.aborted) remark(process.stderr, describeError(error));
     return exitCodeOf(error);
   } finally {
     if (interrupts.received !== undefined) endBy(interrupts.received);
+    ended.resolve();
     void exitAfterOutput();
   }
 }

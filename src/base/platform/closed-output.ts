@@ -8,13 +8,15 @@ import { causeOf } from '../errors/system-errors.ts';
 /** The exit code that a shell reports for a program ended by SIGPIPE. */
 const READER_GONE = 141;
 
-/** Applies to all further output. `program`: the beginning of an error line. */
-export function endWithReader(program: string): void {
-  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    // Older versions of Node report EOF on Windows.
-    if (error.code === 'EPIPE' || error.code === 'EOF') process.exit(READER_GONE);
-    process.stderr.write(`${program}: cannot write: ${oneLine(causeOf(error))}\n`);
-    process.exit(1);
+/** Applies to all further output. `program`: the beginning of an error line. `cleanUp` runs before the exit. */
+export function endWithReader(program: string, cleanUp = (): Promise<void> => Promise.resolve()): void {
+  process.stdout.once('error', (error: NodeJS.ErrnoException) => {
+    const isReaderGone = error.code === 'EPIPE' || error.code === 'EOF';
+    if (!isReaderGone)
+      process.stderr.write(`${program}: cannot write: ${oneLine(causeOf(error))}
+`);
+    void cleanUp().then(() => process.exit(isReaderGone ? READER_GONE : 1));
   });
+  process.stdout.on('error', () => undefined); // the clean-up may print more
   process.stderr.on('error', () => undefined); // nothing can be reported any more
 }

@@ -68,10 +68,18 @@ async function runChaos(remote: Remote, flags: ChaosFlags, print: (line: string)
   const { id } = state;
   const begun = `begun; repeat it with --seed ${String(state.seed)} --faults ${String(state.faults)}`;
   show({ id, seed: state.seed, faults: state.faults }, eventLine(Date.now(), 'chaos', begun));
+  let offset = 0;
+  // A wait is shown once, since its problems have numbers that keep changing.
+  let shownWaitAt = -1;
   try {
-    for (let offset = 0; ; state = (await remote.get(`/chaos/${id}?offset=${offset}`)) as ChaosState) {
+    for (; ; state = (await remote.get(`/chaos/${id}?offset=${offset}`)) as ChaosState) {
       for (const step of state.history) show(step, stepLine(step));
       offset += state.history.length;
+      const { waitsFor } = state;
+      if (waitsFor !== undefined && shownWaitAt < offset) {
+        shownWaitAt = offset;
+        show({ id, waitsFor }, eventLine(Date.now(), 'chaos', `waits for a healthy cluster: ${waitsFor.join('; ')}`));
+      }
       if (state.hasEnded) break;
       await remote.pause(POLL_INTERVAL_MS);
     }
@@ -79,8 +87,13 @@ async function runChaos(remote: Remote, flags: ChaosFlags, print: (line: string)
     await steady.send('DELETE', `/chaos/${id}`);
     show({ id, hasEnded: true }, eventLine(Date.now(), 'chaos', 'ended'));
   }
-  const { failure } = (await remote.get(`/chaos/${id}`)) as ChaosState;
+  const { failure, hasExpired, faults: begunFaults = [] } = (await remote.get(`/chaos/${id}`)) as ChaosState;
   if (failure !== undefined) throw new CommandError(`The chaos could not undo a fault: ${failure}`, ExitCode.failure);
+  if (hasExpired === true && offset === 0 && begunFaults.some((fault) => fault !== 'calls'))
+    throw new CommandError(
+      'The chaos has struck no node or link within its time. It strikes only a healthy cluster, so see conclave health.',
+      ExitCode.failure,
+    );
   return null;
 }
 

@@ -8,6 +8,7 @@ import { integer } from '../../consensus/client/start-options.ts';
 import type { ChaosFault, ChaosOptions, ChaosStep } from './disturbed-calls.ts';
 
 const FAULTS: readonly ChaosFault[] = ['kill', 'pause', 'partition', 'delay', 'calls'];
+export const MIN_CHAOS_NODES = 3;
 const MAX_SEED = 0xffff_ffff;
 const LEADER_SHARE = 0.75;
 /** Long enough for the others to elect a leader. */
@@ -28,11 +29,13 @@ export function checkChaos(given: unknown, clusterSeed: number, nodes: number): 
   for (const name of names)
     if (!FAULTS.includes(name as ChaosFault)) throw invalid(unknownName(String(name), FAULTS, 'fault'));
   const faults = FAULTS.filter((name) => names.includes(name));
-  if (nodes < 3 && faults.some((name) => name !== 'calls'))
-    throw invalid(
-      `chaos() strikes only a minority, which needs three nodes, but this cluster has ${nodes}. Start more nodes, or pass faults: ['calls'].`,
-    );
+  if (nodes < MIN_CHAOS_NODES && faults.some((name) => name !== 'calls'))
+    throw invalid(`${describeTooFewNodes(nodes)}, or pass faults: ['calls'].`);
   return { seed: integer(given['seed'], 'seed', clusterSeed, [0, MAX_SEED]), faults };
+}
+
+export function describeTooFewNodes(nodes: number): string {
+  return `chaos() strikes only a minority, which needs three nodes, but this cluster has ${nodes}. Start more nodes`;
 }
 
 /** It always draws as many numbers, so that the order of the faults depends on neither the leader nor the members. */

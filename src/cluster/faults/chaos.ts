@@ -32,6 +32,7 @@ export class RunningChaos implements NumberedChaos {
   readonly faults: readonly ChaosFault[];
   readonly history: ChaosStep[] = [];
   failure: NumberedChaos['failure'] = null;
+  waitsSince: number | null = null;
   readonly #surroundings: Surroundings;
   readonly #ending = new AbortController();
   /** Resolves once the first fault of nodes or links is in force. */
@@ -112,6 +113,7 @@ export class RunningChaos implements NumberedChaos {
     const faults = this.faults.filter((fault) => fault !== 'calls');
     const random = createRandom(this.seed);
     while (faults.length > 0) {
+      this.waitsSince = Date.now();
       // In memory, a killed node loses its log. Only a healthy cluster has every acknowledged write on all nodes again.
       const status = await cluster
         .waitForHealthy({ timeoutMs: MAX_DELAY_MS, signal: this.#ending.signal })
@@ -119,6 +121,7 @@ export class RunningChaos implements NumberedChaos {
           if (this.hasEnded) return null;
           throw error;
         });
+      this.waitsSince = null;
       const leader = status?.leader ?? null;
       if (this.hasEnded || leader === null) return;
       const step = drawStep(random, faults, { leader, followers: cluster.nodeIds.filter((id) => id !== leader) });

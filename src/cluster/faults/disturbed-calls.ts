@@ -84,6 +84,8 @@ export interface NumberedChaos extends Chaos {
   /** Its own fault of calls, if it has one. */
   readonly calls: DisturbedCalls | null;
   readonly hasEnded: boolean;
+  /** Since when its next fault has waited for a healthy cluster, in Unix ms. Null: it does not wait. */
+  readonly waitsSince: number | null;
   /** The error that has ended it early, if any. */
   readonly failure: { readonly error: unknown } | null;
   /** Undoes the faults, without waiting for a healthy cluster. Never rejects. */

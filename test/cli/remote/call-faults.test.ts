@@ -47,6 +47,37 @@ test('the service keeps the time of a chaos, and ends its faults when it closes'
     assert.equal(optionsIn(cluster), []);
   }));
 
+test('a chaos says what it waits for, and fails if its time ends before it has struck', () =>
+  withCluster('waiting', BANK, async (cluster) => {
+    const { url } = await serve(cluster);
+    await cluster.node(3).kill();
+    const { exitCode, stdout, stderr } = await runInProcess(['chaos', '--for', '500ms', '--url', url]);
+    assert.is(stdout.match(/waits for a healthy cluster: .*node 3/g)?.length, 1);
+    assert.match(`${exitCode} ${stderr}`, /^1 .*struck no node or link/);
+    assert.is((await runInProcess(['chaos', '--for', '50ms', '--faults', 'calls', '--url', url])).exitCode, 0);
+    const ended = runInProcess(['chaos', '--for', '1h', '--url', url]);
+    await eventually(async () => (await faultsAt(url)).includes('chaos'), 'the chaos');
+    await printedInProcess('chaos', '--end', '--url', url);
+    assert.is((await ended).exitCode, 0);
+  }));
+
+test('a closed pipe ends a chaos', () =>
+  withCluster('piped', BANK, async (cluster) => {
+    const { url } = await serve(cluster);
+    const chaos = startCommand(['chaos', '--faults', 'pause', '--url', url]);
+    await chaos.waitForOutput('the first line', (stdout) => stdout.includes('begun'));
+    chaos.child.stdout?.destroy();
+    assert.is((await chaos.ended).exitCode, 141);
+    assert.is(await faultsAt(url), '[]');
+  }));
+
+test('too few nodes get no advice to disturb calls where there are none', () =>
+  withCluster('two', { nodes: 2 }, (cluster) =>
+    withService(cluster, {}, async ({ url }) =>
+      assert.match((await runInProcess(['chaos', '--url', url])).stderr, /Start more nodes\.\n$/),
+    ),
+  ));
+
 test('disturb-calls passes each flag on', () =>
   withCluster('flags', { ...BANK, nodes: 1 }, async (cluster) => {
     const { url } = await serve(cluster);
