@@ -5,6 +5,8 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import { flatten, unflatten, type FlatFrame } from '../src/consensus/transport/flat-frames.ts';
+import { processNow } from '../src/base/time/real-time.ts';
+import { LinkRecorder } from '../src/consensus/transport/link-recorder.ts';
 import { createLink, directionsOf, nextWakeUp, report, takePosts } from '../src/consensus/transport/link-state.ts';
 import {
   attach,
@@ -39,7 +41,7 @@ class TransportLink implements TransportLinkControl {
   #loggedError: string | null = null;
 
   constructor({ config, log }: ActorContext<ClusterActors['transport-link']>) {
-    this.#link = createLink(config);
+    this.#link = createLink(config, new LinkRecorder(config.linkMemory, processNow));
     this.#log = log;
   }
 

@@ -12,6 +12,7 @@ export { drawChart } from './harness/throughput-chart.ts';
 export { drawTimeline } from './harness/timeline-chart.ts';
 export type {
   BenchmarkOptions,
+  CallFigures,
   BenchmarkResult,
   Durability,
   Load,

@@ -15,7 +15,7 @@ const MAX_COLUMNS = 100;
 const MAX_NAME_LENGTH = 18;
 /** The overall rate is shown if it is below this share of the median. */
 const UNEVEN_SHARE = 0.9;
-const LEFT_ALIGNED = new Set(['OPERATION', 'STORAGE']);
+const LEFT_ALIGNED = new Set(['OPERATION', 'STORAGE', 'CALL']);
 
 export const countText = (count: number): string =>
   count < 100 ? String(Number(count.toPrecision(3))) : Math.round(count).toLocaleString('en-US');
@@ -44,12 +44,29 @@ export function formatRows({ measurements }: BenchmarkResult): string {
     .flatMap(({ name, side }) => notesOn(name, side));
   return [
     lines.join('\n'),
+    ...measurements.flatMap(formatCalls),
     ...notesOnDelays(measurements),
     ...notesOnLeaders(measurements),
     ...notes,
     ...notesOnOtherPrograms(measurements),
     ...notesOnBusiest(measurements),
   ].join('\n\n');
+}
+
+/** Empty without `byCall`. */
+function formatCalls({ calls, ...measurement }: Measurement): string[] {
+  if (calls === undefined) return [];
+  const name = oneLine(nameOf(measurement));
+  if (calls.length === 0) return [`${name}: no call of a store or a typed client has succeeded.`];
+  const hasHandlers = calls.some(({ handlerUs }) => handlerUs !== undefined);
+  const headings = ['CALL', 'SHARE', 'CALLS/S', 'P50', 'P99', 'MAX', ...(hasHandlers ? ['HANDLER'] : [])];
+  const rows = calls.map(({ name: call, share, callsPerSecond, latency, handlerUs }) => [
+    oneLine(call),
+    `${countText(100 * share)} %`,
+    countText(callsPerSecond),
+    ...[latency.p50Us, latency.p99Us, latency.longestUs, ...(hasHandlers ? [handlerUs] : [])].map(timeText),
+  ]);
+  return [[`The calls of ${name}:`, ...layOut([headings, ...rows], MAX_COLUMNS)].join('\n')];
 }
 
 type TableLine = Throughput & Pick<Measurement, 'load' | 'nodes' | 'clients' | 'durability' | 'rate' | 'linkDelayMs'>;

@@ -85,6 +85,8 @@ export interface BenchmarkOptions {
   readonly checkout?: string;
   /** Adds one run under the CPU profiler to each combination, which does not count for the rates. */
   readonly profile?: boolean;
+  /** Adds one run to each combination that measures each method of a store or a typed client, as `calls`. */
+  readonly byCall?: boolean;
   /** Called when a combination begins. */
   readonly onProgress?: (step: { readonly name: string; readonly done: number; readonly total: number }) => void;
   /** Called before each run of the default warm-up, and at its end. */
@@ -152,6 +154,17 @@ export interface Throughput {
   readonly busiest?: { readonly thread: string; readonly share: number };
 }
 
+/** One method that a load calls. Only its successful calls count. */
+export interface CallFigures {
+  readonly name: string;
+  /** Its share of all calls, from 0 to 1. */
+  readonly share: number;
+  readonly callsPerSecond: number;
+  readonly latency: Latency;
+  /** Only for a definition: the mean time of the command or query on one replica. */
+  readonly handlerUs?: number;
+}
+
 export interface Measurement extends Throughput {
   readonly load: string;
   readonly nodes: number;
@@ -167,6 +180,8 @@ export interface Measurement extends Throughput {
   readonly electionTimeoutMs?: number;
   /** The share of all cores that other programs used during the runs. Absent if the runs were too short to tell. */
   readonly otherCpuPercent?: number;
+  /** With `byCall`: the figures of its further run, the most frequent call first. */
+  readonly calls?: readonly CallFigures[];
   /** The same on the build of `checkout`. */
   readonly checkout?: Throughput;
   /** The same for the matching load of `against`. */

@@ -4,8 +4,17 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { builtFile } from '../../src/base/platform/built-files.ts';
 import { compareRow } from '../../bench/harness/comparison.ts';
-import { benchmark, drawChart, formatTable, storeLoads, type Load, type Measurement } from '../../bench/index.ts';
+import {
+  benchmark,
+  drawChart,
+  formatCsv,
+  formatTable,
+  storeLoads,
+  type Load,
+  type Measurement,
+} from '../../bench/index.ts';
 import type * as Conclave from '../../src/index.ts';
+import bank from '../support/machines/bank-machine.ts';
 import { repositoryRoot } from '../support/project/repository.ts';
 
 const test = suite('benchmark harness');
@@ -39,6 +48,52 @@ test('every combination is measured, after one set-up for each cluster', async (
   );
   assert.is(setups, 2);
   assert.ok(measurements.every(({ operationsPerSecond }) => operationsPerSecond > 0));
+});
+
+test('byCall measures each method, with the delays of injected faults', async () => {
+  const load: Load = {
+    name: 'mixed',
+    stateMachine: new URL('../support/machines/bank-machine.ts', import.meta.url),
+    maxOperations: 8,
+    async setup({ cluster }) {
+      await cluster.client(bank).note('not measured');
+      await cluster.disturbCalls({ calls: 'balance', delayMs: 30, count: Infinity });
+    },
+    operation: ({ cluster }, sequence) =>
+      sequence % 4 === 0 ? cluster.client(bank).balance('ann') : cluster.client(bank).deposit('ann', 1),
+  };
+  const result = await benchmark(load, { ...BRIEF, runMs: 60_000, byCall: true });
+  const calls = result.measurements[0]?.calls ?? [];
+  assert.equal(
+    calls.map(({ name, share, handlerUs = 0 }) => [name, share, handlerUs > 0]),
+    [
+      ['deposit', 0.75, true],
+      ['balance', 0.25, true],
+    ],
+  );
+  assert.ok((calls[1]?.latency.p50Us ?? 0) > 25_000);
+  assert.match(formatTable(result), /CALL +SHARE .* HANDLER\ndeposit +75 % .*\nbalance +25 %/);
+  const [headings = [], ...rows] = formatCsv(result)
+    .trimEnd()
+    .split('\n')
+    .map((line) => line.split(','));
+  const cellsOf = (heading: string) => rows.map((cells) => cells[headings.indexOf(heading)]);
+  assert.equal(
+    [cellsOf('call'), cellsOf('load')],
+    [
+      ['', 'deposit', 'balance'],
+      ['mixed', 'mixed', 'mixed'],
+    ],
+  );
+});
+
+test('byCall names the methods of a store, and excludes a comparison', async () => {
+  const { measurements } = await benchmark({ ...reads, maxOperations: 2 }, { ...BRIEF, byCall: true });
+  assert.equal(
+    measurements[0]?.calls?.map(({ name, handlerUs }) => [name, handlerUs]),
+    [['listBrokers', undefined]],
+  );
+  assert.match(await refusal(reads, { byCall: true, against: reads }), 'Use either byCall or against.');
 });
 
 test('a failed operation is counted and shown, and is no success', async () => {

@@ -5,6 +5,7 @@ import type { RaftCluster } from '../cluster.ts';
 import type { ClusterHost } from '../hosts/cluster-host.ts';
 import { describeMachine } from '../machine-name.ts';
 import { describeCallFault } from './call-fault-text.ts';
+import { CallObserver, type OnCall } from './call-observer.ts';
 import type { CallInjector } from './call-injector.ts';
 import type { RunningChaos } from './chaos.ts';
 import type { CallFault, Chaos, DisturbedCalls } from './disturbed-calls.ts';
@@ -18,6 +19,7 @@ export class TestFaults {
   readonly #cluster: RaftCluster;
   readonly #host: ClusterHost;
   #injector: CallInjector | null = null;
+  #observer: CallObserver | null = null;
   #chaos: RunningChaos | null = null;
   /** The counted faults of the running test, each with the user's frames of the call that began it. */
   readonly #counted = new Map<DisturbedCalls, readonly string[]>();
@@ -45,6 +47,17 @@ export class TestFaults {
     for (const other of this.#counted.keys()) if (!isUnused(other)) this.#counted.delete(other);
     if (fault.rate === undefined) this.#counted.set(begun, userFramesOf(site));
     return begun;
+  }
+
+  /** Returns the function that ends it. */
+  observeCalls(onCall: OnCall): () => void {
+    const { router } = this.#host;
+    this.#observer = new CallObserver(onCall, () => this.#injector);
+    router.interceptor = this.#observer;
+    return () => {
+      this.#observer = null;
+      router.interceptor = this.#injector;
+    };
   }
 
   listInForce(): DisturbedCalls[] {
@@ -125,7 +138,7 @@ export class TestFaults {
     const { router, options, ended } = this.#host;
     const injector = new CallInjector(router, options.electionTimeoutMs);
     void ended.then(() => injector.interruptAll('Stopped'));
-    router.interceptor = injector;
+    router.interceptor = this.#observer ?? injector;
     this.#injector = injector;
     return injector;
   }

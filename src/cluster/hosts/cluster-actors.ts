@@ -41,6 +41,10 @@ export interface FolderWorkActor {
 export interface ClusterActors {
   'raft-node': { config: RaftNodeConfig; ports: 'host' | 'store'; control: RaftNodeControl };
   'metadata-store': { config: MetadataStoreConfig; ports: 'host' | 'node'; control: StateStoreControl };
-  'transport-link': { config: LinkConfig; ports: never; control: TransportLinkControl };
+  'transport-link': {
+    config: LinkConfig & Pick<RaftNodeConfig, 'linkMemory'>;
+    ports: never;
+    control: TransportLinkControl;
+  };
   'folder-work': FolderWorkActor;
 }

@@ -14,6 +14,7 @@ export interface LinkTableOptions {
   readonly system: ActorSystem<ClusterActors>;
   readonly nodes: ReadonlyMap<number, NodeHost>;
   readonly seed: number;
+  readonly linkMemory: SharedArrayBuffer;
   readonly callTimeoutMs: number;
   /** How long a node may take to accept a link. */
   readonly attachTimeoutMs: number;
@@ -81,11 +82,12 @@ export class LinkTable {
   }
 
   #create(ends: readonly [number, number]): LinkHost {
-    const { system, nodes, seed, callTimeoutMs } = this.#options;
+    const { system, nodes, seed, linkMemory, callTimeoutMs } = this.#options;
     const link: LinkHost = new LinkHost({
       ends,
       system,
       seed: (seed + ends[0] * MAX_NODES + ends[1]) >>> 0,
+      linkMemory,
       callTimeoutMs,
       onRestart: () => {
         this.#options.onRestart(ends);

@@ -1,4 +1,4 @@
-/** What stands between a user's calls and the router, once a test has disturbed calls. Types only. */
+/** What stands between a user's calls and the router, while calls are disturbed or observed. */
 import type { ClusterError } from '../../base/errors/errors.ts';
 import type { CallArguments } from './options.ts';
 import type { Writer } from './write.ts';
@@ -12,6 +12,11 @@ export interface InterceptedCall {
   /** Its writes take effect in the order of their calls. */
   readonly writer: Writer;
   readonly send: (options: CallArguments) => Promise<unknown>;
+}
+
+/** The arguments may follow a method's name, as in "getTopic(name)". */
+export function nameOfCall({ method = '' }: CallArguments): string {
+  return method.replace(/\(.*/s, '');
 }
 
 export interface CallInterceptor {

@@ -11,6 +11,8 @@ export interface MetadataStoreMetrics {
   /** Snapshots received from a leader. */
   readonly snapshotsReceived: number;
   readonly thread: ThreadUsage;
+  /** Only for a definition: how often each command and query has run here, and for how many milliseconds in all. */
+  readonly handlers?: readonly { readonly name: string; readonly calls: number; readonly ms: number }[];
 }
 
 export class MetadataStoreMeters {

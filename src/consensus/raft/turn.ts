@@ -220,7 +220,7 @@ export function leadershipOf(state: RaftState): Leadership {
   };
 }
 
-function roleOf(state: RaftState): Role {
+export function roleOf(state: RaftState): Role {
   return state.role === 'follower' && !isVoter(state) ? 'learner' : state.role;
 }
 

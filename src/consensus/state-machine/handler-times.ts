@@ -20,9 +20,17 @@ export interface HandlerTotals extends Readonly<Record<CallKind, CallTotals>> {
   readonly running: { readonly kind: CallKind | 'watch'; readonly ms: number } | null;
 }
 
+/** The calls of one command or query since its replica has started. */
+export interface HandlerMetrics {
+  readonly name: string;
+  calls: number;
+  ms: number;
+}
+
 interface RecentWork {
   readonly name: string;
   ms: number;
+  readonly total: HandlerMetrics;
 }
 
 /** Positions in the memory. `running` holds the position of a kind, or 0. */
@@ -79,7 +87,8 @@ export class HandlerTimes {
     this.#fields[Field.running] = this.#kind;
     if (name === this.#current?.name) return;
     this.#current = this.#recentByName.get(name) ?? null;
-    if (this.#current === null) this.#recentByName.set(name, (this.#current = { name, ms: 0 }));
+    if (this.#current === null)
+      this.#recentByName.set(name, (this.#current = { name, ms: 0, total: { name, calls: 0, ms: 0 } }));
     writeName(this.#runningName, name);
   }
 
@@ -92,6 +101,8 @@ export class HandlerTimes {
     if (current === null) return;
     this.#addCall(tookMs, endedAt);
     current.ms += tookMs;
+    current.total.calls += 1;
+    current.total.ms += tookMs;
     if (current !== this.#costliest && current.ms >= (this.#costliest?.ms ?? 0)) {
       this.#costliest = current;
       writeName(this.#costliestName, current.name);
@@ -107,6 +118,11 @@ export class HandlerTimes {
     const command = this.#totalsAt(Field.command);
     const query = this.#totalsAt(Field.query);
     return { command, query, ms: command.ms + query.ms + this.#get(Field.watch + Total.ms), running: this.#running() };
+  }
+
+  /** Only in the replica's thread. */
+  listByName(): HandlerMetrics[] {
+    return Array.from(this.#recentByName.values(), ({ total }) => ({ ...total }));
   }
 
   /** The name of the call that has recently taken most of the time. Empty if the calls have no names. */

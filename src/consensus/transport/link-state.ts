@@ -52,10 +52,10 @@ export interface Link {
   posts: LinkPost[];
 }
 
-export function createLink({ ends: [a, b], seed }: LinkConfig): Link {
+export function createLink({ ends: [a, b], seed }: LinkConfig, recorder: Direction['recorder'] = null): Link {
   assert(a !== b, `a link has two ends, not ${a} twice`);
   return {
-    ends: [createEnd(a), createEnd(b)],
+    ends: [createEnd(a, createDirection(recorder)), createEnd(b, createDirection(recorder))],
     random: createRandom(seed),
     connection: { phase: 'idle' },
     attempt: 0,
@@ -66,8 +66,7 @@ export function createLink({ ends: [a, b], seed }: LinkConfig): Link {
   };
 }
 
-function createEnd(id: number): End {
-  const outgoing = createDirection();
+function createEnd(id: number, outgoing: Direction): End {
   return { id, attached: null, saidHello: false, knownPeer: null, framesTaken: 0, outgoing };
 }
 

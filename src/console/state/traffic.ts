@@ -8,7 +8,7 @@ import type { DashboardState } from '../../service/live/dashboard-state.ts';
 /** The shape of a drawn message, which stands for one or more kinds. */
 export type Shape = 'append' | 'acknowledge' | 'heartbeat' | 'vote' | 'snapshot' | 'read' | 'transfer' | 'lost';
 
-const SHAPES: Readonly<Record<keyof DirectionReport['kinds'], Shape>> = {
+export const SHAPES: Readonly<Record<keyof DirectionReport['kinds'], Shape>> = {
   requestVote: 'vote',
   requestPreVote: 'vote',
   voteResponse: 'vote',

@@ -5,7 +5,7 @@ import type { Lane, Mark, Trace, TraceEvent } from '../../drill/trace/model.ts';
 import { Name } from '../components/name.tsx';
 import { moved, shareOf, ticksOf, zoomed, type Span } from '../state/time-window.ts';
 import { eventAt, KINDS, LANE_HEIGHT, LaneCanvas } from './lane.tsx';
-import { Rows } from './rows.tsx';
+import { Rows } from '../components/rows.tsx';
 
 interface TimelineProps {
   readonly trace: Trace;

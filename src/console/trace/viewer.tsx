@@ -10,7 +10,7 @@ import { visibleName } from '../state/message-text.ts';
 import { inSeconds, moved, nearest, showing, zoomed, type Span } from '../state/time-window.ts';
 import { countsOf, Details, Summary } from './facts.tsx';
 import { KINDS } from './lane.tsx';
-import { Rows } from './rows.tsx';
+import { Rows } from '../components/rows.tsx';
 import { nameOf, Timeline } from './timeline.tsx';
 
 const LIST = { rowHeight: 26, most: 14 };

@@ -293,6 +293,7 @@ withEtcd('on etcd, up keeps the version in force until conclave upgrade', async 
     );
     assert.match((await ask(newer, 'GET /v1/state')).text, '"key":"cents","text":"100"');
     assert.is(codeIn(await ask(newer, 'GET /v1/nodes')), 'OtherEngine');
+    assert.is(codeIn(await ask(newer, 'GET /v1/events?include=raft')), 'OtherEngine');
     const { exitCode, stderr } = await older.ended;
     assert.is(exitCode, 1);
     assert.match(stderr, 'UnsupportedVersion');

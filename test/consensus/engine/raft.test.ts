@@ -1,4 +1,5 @@
 /** The contract of an engine, for the embedded one: raft-nodes in threads, as a cluster's host starts them. */
+import { createLinkMemory } from '../../../src/consensus/transport/link-recorder.ts';
 import { randomUUID } from 'node:crypto';
 import { MessageChannel } from 'node:worker_threads';
 import { must } from '../../../src/base/errors/assert.ts';
@@ -88,6 +89,7 @@ class RaftGround implements Ground {
         electionTimeoutMs: ELECTION_TIMEOUT_MS,
         heartbeatIntervalMs: HEARTBEAT_INTERVAL_MS,
         seed: id,
+        linkMemory: createLinkMemory(),
       },
       ports: { host: host.port2, store: store.port2 },
     });
@@ -100,7 +102,7 @@ class RaftGround implements Ground {
     const link = this.#system.spawn('transport-link', {
       name: 'link',
       callTimeoutMs: TIMEOUT_MS,
-      config: { ends: [ends[0].hello.member.id, ends[1].hello.member.id], seed: 1 },
+      config: { ends: [ends[0].hello.member.id, ends[1].hello.member.id], seed: 1, linkMemory: createLinkMemory() },
       ports: {},
     });
     for (const [place, { actor, hello }] of ends.entries()) {

@@ -24,6 +24,7 @@ import { Faults } from './faults.tsx';
 import { GroupEditor, PartitionButton } from './group-editor.tsx';
 import { Links } from './links.tsx';
 import { Nodes } from './nodes.tsx';
+import { RaftMessages } from './raft-messages.tsx';
 import { Ring } from './ring.tsx';
 
 const TABS = [
@@ -127,6 +128,7 @@ function Consensus({ dashboard }: { readonly dashboard: DashboardState }): JSX.E
         </div>
         <div class="column">
           {engine === null && <Nodes dashboard={dashboard} />}
+          {engine === null && <RaftMessages dashboard={dashboard} />}
           <Actors dashboard={dashboard} />
           <Charts history={history} dashboard={dashboard} />
           <EventFeed events={events} />

@@ -1,0 +1,42 @@
+/** What `watchLinks()` yields: the messages between nodes, and the changes of nodes that explain them. Types only. */
+import type { AppendEntries, InstallSnapshot, RaftMessage, Role } from '../raft/messages.ts';
+
+/** A message without the content of its entries or of its snapshot. */
+type MessageFields =
+  | Exclude<RaftMessage, AppendEntries | InstallSnapshot>
+  | (Omit<AppendEntries, 'runs'> & { readonly entries: number })
+  | (Omit<InstallSnapshot, 'snapshot' | 'bytes'> & { readonly snapshotIndex: number });
+
+type WithoutMembers<Message> = Message extends unknown ? Omit<Message, 'from' | 'to'> : never;
+
+interface Timed {
+  /** Unix milliseconds, with fractions. It never decreases from one item to the next. */
+  readonly at: number;
+}
+
+/** `at` is the time when the link has delivered or dropped it. */
+export type LinkMessage = Timed &
+  WithoutMembers<MessageFields> & { readonly from: number; readonly to: number; readonly dropped: boolean };
+
+export interface RoleChange extends Timed {
+  readonly kind: 'role';
+  readonly node: number;
+  readonly role: Role | 'stopped';
+  /** Absent for a stopped node. */
+  readonly term?: number;
+}
+
+/** A follower has removed the entries from this index on, since they conflict with its leader's log. */
+export interface LogDiscard extends Timed {
+  readonly kind: 'discard';
+  readonly node: number;
+  readonly fromIndex: number;
+}
+
+/** The reader was too slow for this many items. */
+export interface SkippedItems extends Timed {
+  readonly kind: 'skipped';
+  readonly count: number;
+}
+
+export type LinkItem = LinkMessage | RoleChange | LogDiscard | SkippedItems;

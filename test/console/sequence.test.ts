@@ -1,0 +1,68 @@
+/** How the items of `watchLinks()` become the rows of the sequence diagram. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { labelOf } from '../../src/console/state/sequence-text.ts';
+import { Sequence } from '../../src/console/state/sequence.ts';
+import type { LinkItem } from '../../src/index.ts';
+
+const test = suite('page: the rows of the sequence diagram');
+
+const message = (from: number, to: number, fields: object) =>
+  ({ at: 0, from, to, term: 2, dropped: false, ...fields }) as LinkItem;
+const vote = (to: number) => message(1, to, { kind: 'requestVote', lastLogIndex: 4, lastLogTerm: 1 });
+const granted = (from: number) => message(from, 1, { kind: 'voteResponse', granted: true });
+const append = (to: number, previousIndex: number, dropped = false) =>
+  message(1, to, { kind: 'appendEntries', previousIndex, previousTerm: 2, entries: 1, dropped });
+const response = (from: number, index: number, success = true) =>
+  message(from, 1, { kind: 'appendResponse', success, index });
+const LEADS: LinkItem = { at: 0, kind: 'role', node: 1, role: 'leader', term: 2 };
+
+function rowsOf(...items: LinkItem[]): string[] {
+  const sequence = new Sequence();
+  for (const item of items) sequence.add(item);
+  return sequence.rows.map((row) => ('count' in row ? `${row.from.join()}→${row.to.join()} ` : '') + labelOf(row));
+}
+
+test('a message to several nodes is one row, and a response never moves before its place', () => {
+  assert.equal(rowsOf(vote(2), granted(2), vote(3), granted(3), vote(4), LEADS, granted(4)), [
+    '1→2,3,4 requestVote, term 2: log ends at 4 of term 1',
+    '2,3→1 voteResponse, term 2: granted',
+    'node 1 is leader in term 2',
+    '4→1 voteResponse, term 2: granted',
+  ]);
+});
+
+test('a repeated request is a row of its own', () => {
+  assert.is(rowsOf(vote(2), vote(3), vote(2), vote(3)).length, 2);
+});
+
+test('accepted appends and dropped messages fold, also between each other', () => {
+  const traffic = Array.from({ length: 1_000 }, (_, index) => [
+    append(2, index),
+    append(3, index, true),
+    response(2, index + 1),
+  ]);
+  assert.equal(rowsOf(LEADS, ...traffic.flat()), [
+    'node 1 is leader in term 2',
+    '1→2 appendEntries, term 2: 1000 sent, none refused',
+    '1→3 appendEntries, term 2: 1000 dropped',
+  ]);
+});
+
+test('a refused append and one that repairs a log get their own rows', () => {
+  const discard: LinkItem = { at: 0, kind: 'discard', node: 3, fromIndex: 5 };
+  assert.equal(rowsOf(append(2, 6), append(3, 6), response(3, 6, false), append(3, 4), discard, response(3, 5)), [
+    '1→2 appendEntries, term 2: 1 sent, none refused',
+    '1→3 appendEntries, term 2: 1 after index 6 of term 2',
+    '3→1 appendResponse, term 2: no match at 6',
+    '1→3 appendEntries, term 2: 1 after index 4 of term 2',
+    'node 3 discards its entries from index 5',
+    '3→1 appendResponse, term 2: matches up to 5',
+  ]);
+});
+
+test('only the newest rows are kept', () => {
+  assert.is(rowsOf(...Array.from({ length: 600 }, () => LEADS)).length, 500);
+});
+
+test.run();
