@@ -64,6 +64,17 @@ test('each new type is generated where a schema refuses the others, and nowhere 
     assert.not(valuesOf(schema, 100).some((value) => needsFormat5(leafTypeOf(value))));
 });
 
+test('a field that takes anything gets no new type while a rule over other fields refuses the value', () => {
+  const n = z.int();
+  const ascending = z
+    .object({ a: n, b: n, c: n, d: n, note: z.unknown(), tags: z.array(z.custom((tag) => typeof tag === 'object')) })
+    .refine(({ a, b, c, d }) => a < b && b < c && c < d);
+  const values = valuesOf(z.object({ ascending }), 100) as ({ ascending: z.infer<typeof ascending> } | undefined)[];
+  const places = values.flatMap((each) => (each ? [each.ascending.note, ...each.ascending.tags] : []));
+  assert.ok(places.length > 50);
+  assert.not(places.some((value) => needsFormat5(leafTypeOf(value))));
+});
+
 test('a command that takes each day for 24 hours fails, with calls that can be kept', () => {
   const stateMachine = defineStateMachine({
     name: 'hotel',

@@ -9,13 +9,13 @@ import type { Schema } from './schema.ts';
 import { ValueBuilder } from './value-builder.ts';
 import type { ChooseScalar } from './value-pool.ts';
 
-const ATTEMPTS = 100;
 /** After these attempts, the values of the run have had their chance. */
 const USUAL_ATTEMPTS = 4;
-/** A part is redrawn in between, but a new beginning also drops optional parts that can never be valid. */
-const ATTEMPTS_PER_VALUE = 50;
 /** The last attempts for each value try Temporal values and typed arrays, one type after another. */
-const FIRST_RESORT = ATTEMPTS_PER_VALUE - EXAMPLE_TYPES.length;
+const FIRST_RESORT = 50;
+/** A part is redrawn in between, but a new beginning also drops optional parts that can never be valid. */
+const ATTEMPTS_PER_VALUE = FIRST_RESORT + EXAMPLE_TYPES.length;
+const ATTEMPTS = 2 * ATTEMPTS_PER_VALUE;
 
 export class ArgumentValues {
   readonly name: string;
@@ -51,14 +51,13 @@ export class ArgumentValues {
       builder.isFresh = attempt >= USUAL_ATTEMPTS;
       builder.lastResort = EXAMPLE_TYPES[(attempt % ATTEMPTS_PER_VALUE) - FIRST_RESORT];
       const paths = attempt % ATTEMPTS_PER_VALUE === 0 ? [] : this.#invalidPaths(value);
-      if (paths.length === 0 || !paths.every((path) => builder.redraw(value, path))) {
-        builder.resorts.clear();
+      if (paths.length === 0 || !paths.every((path) => builder.redraw(value, path)))
         value = builder.draw(this.#field, this.#schema, 0);
-      }
       const problem = findProblem(this.name, this.#standard, value);
       if (problem === null || this.problem === undefined) this.problem = problem;
       if (problem !== null) continue;
-      for (const [field, type] of builder.resorts) this.#knownResorts.set(field, type);
+      if (attempt >= FIRST_RESORT)
+        builder.settleResorts(this.#field, value, () => findProblem(this.name, this.#standard, value) === null);
       return value;
     }
     return undefined;

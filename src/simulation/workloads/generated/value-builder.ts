@@ -1,5 +1,6 @@
 /** Builds a value in the shape of a JSON Schema. It need not be valid, since the schema may lack some checks. */
 import { resolve } from '../../../definitions/calls/json-schemas.ts';
+import { leafTypeOf, needsFormat5 } from '../../../definitions/values/leaves.ts';
 import type { Draw } from '../user-options.ts';
 import type { Field } from './field.ts';
 import type { Schema } from './schema.ts';
@@ -15,22 +16,22 @@ const EXAMPLE_RATE = 0.5;
 const OPTIONAL_FIELD_RATE = 0.5;
 /** How many elements a collection has beyond its least. */
 const EXTRA_ELEMENTS = [0, 0, 1, 1, 2, 3];
+/** How often a place must refuse the usual types before it keeps a last resort. */
+const TRIALS_OF_RESORT = 30;
 
 export class ValueBuilder {
   isFresh = false;
   /** One of `EXAMPLE_TYPES`, for the places without a type whose other values the schema has refused. */
   lastResort: string | undefined;
-  /** The places that have such a type in the present value. */
-  readonly resorts = new Map<Field, string>();
-  readonly #knownResorts: ReadonlyMap<Field, string>;
+  readonly #knownResorts: Map<Field, string>;
   readonly #root: Schema;
   readonly #random: Draw;
   readonly #choose: ChooseScalar;
-  /** For each object and array, by key: draws that part again. */
-  readonly #parts = new Map<unknown, ReadonlyMap<string, () => unknown>>();
+  /** For each object and array, by key: the part's place, and a function that draws it again. */
+  readonly #parts = new Map<unknown, Map<string, { field: Field; draw: () => unknown }>>();
 
-  /** `knownResorts`: those of earlier valid values. */
-  constructor(root: Schema, random: Draw, choose: ChooseScalar, knownResorts: ReadonlyMap<Field, string>) {
+  /** `knownResorts`: the places that need such a type. `settleResorts` adds to them. */
+  constructor(root: Schema, random: Draw, choose: ChooseScalar, knownResorts: Map<Field, string>) {
     this.#knownResorts = knownResorts;
     this.#root = root;
     this.#random = random;
@@ -40,9 +41,26 @@ export class ValueBuilder {
   /** Replaces only the invalid part, since all fields of a large object are rarely valid at once. */
   redraw(value: unknown, [step, ...rest]: readonly unknown[]): boolean {
     const key = String(step);
-    const drawPart = this.#parts.get(value)?.get(key);
+    const drawPart = this.#parts.get(value)?.get(key)?.draw;
     if (drawPart === undefined) return false;
     return this.redraw(Reflect.get(value as object, key), rest) || Reflect.set(value as object, key, drawPart());
+  }
+
+  /**
+   * For a valid value. A place may have got its last resort only because another one was invalid, so it keeps that type
+   * only if the value is invalid with the usual ones.
+   */
+  settleResorts(field: Field, value: unknown, isValid: () => boolean): void {
+    this.lastResort = undefined;
+    const type = leafTypeOf(value);
+    if (needsFormat5(type)) this.#knownResorts.set(field, type.name);
+    for (const [key, part] of this.#parts.get(value) ?? []) {
+      const child: unknown = Reflect.get(value as object, key);
+      const replace = (): boolean => Reflect.set(value as object, key, part.draw()) && isValid();
+      if (needsFormat5(leafTypeOf(child)) && Array.from({ length: TRIALS_OF_RESORT }).some(replace)) continue;
+      Reflect.set(value as object, key, child);
+      this.settleResorts(part.field, child, isValid);
+    }
   }
 
   /** `depth`: the number of references that have led here. */
@@ -64,11 +82,7 @@ export class ValueBuilder {
 
   #chooseType(field: Field, schema: Schema, depth: number): string {
     const resort = schema.type === undefined ? (this.lastResort ?? this.#knownResorts.get(field)) : undefined;
-    if (resort !== undefined) {
-      this.resorts.set(field, resort);
-      return resort;
-    }
-    this.resorts.delete(field);
+    if (resort !== undefined) return resort;
     const isRare = this.isFresh && depth < MAX_REFERENCES && this.#random.chance(RARE_TYPE_RATE);
     return this.#random.pick([schema.type ?? (isRare ? RARE_TYPES : UNKNOWN_TYPES)].flat());
   }
@@ -98,11 +112,8 @@ export class ValueBuilder {
     const { prefixItems = [], items = prefixItems.length === 0, minItems = 0, maxItems = Infinity } = schema;
     const least = Math.max(minItems, prefixItems.length);
     const length = Math.min(least + (items === false ? 0 : this.#drawCount(depth)), maxItems);
-    const parts = Array.from({ length }, (_, at): Part => [
-      String(at),
-      () => this.draw(field.element(at), prefixItems[at] ?? items, depth),
-    ]);
-    return this.#fill([], parts);
+    const parts = Array.from({ length }, (_, at): Part => [String(at), field.element(at), prefixItems[at] ?? items]);
+    return this.#fill([], depth, parts);
   }
 
   #drawObject(field: Field, schema: Schema, depth: number): object {
@@ -116,9 +127,9 @@ export class ValueBuilder {
     const drawKey = (): string => String(this.draw(field.recordKey(), { type: 'string', ...propertyNames }, depth));
     const keys =
       properties === undefined ? [...required, ...Array.from({ length: this.#drawCount(depth) }, drawKey)] : [];
-    return this.#fill({}, [
-      ...included.map(([key, property]): Part => [key, () => this.draw(field.property(key), property, depth)]),
-      ...keys.map((key): Part => [key, () => this.draw(field.recordValue(), additionalProperties, depth)]),
+    return this.#fill({}, depth, [
+      ...included.map(([key, property]): Part => [key, field.property(key), property]),
+      ...keys.map((key): Part => [key, field.recordValue(), additionalProperties]),
     ]);
   }
 
@@ -130,14 +141,18 @@ export class ValueBuilder {
     return depth < MAX_REFERENCES ? this.#random.pick(EXTRA_ELEMENTS) : 0;
   }
 
-  #fill<Container extends object>(container: Container, parts: readonly Part[]): Container {
-    this.#parts.set(container, new Map(parts));
-    for (const [key, drawPart] of parts) Reflect.set(container, key, drawPart());
+  #fill<Container extends object>(container: Container, depth: number, parts: readonly Part[]): Container {
+    const draws = this.#parts.getOrInsert(container, new Map());
+    for (const [key, field, schema] of parts) {
+      const draw = (): unknown => this.draw(field, schema, depth);
+      draws.set(key, { field, draw });
+      Reflect.set(container, key, draw());
+    }
     return container;
   }
 }
 
-type Part = readonly [key: string, draw: () => unknown];
+type Part = readonly [key: string, field: Field, schema: Schema | boolean | undefined];
 
 function merge(one: Schema, other: Schema): Schema {
   if (one.properties === undefined) return { ...one, ...other };
