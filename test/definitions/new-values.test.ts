@@ -8,7 +8,13 @@ import * as assert from 'uvu/assert';
 import { DEFINED } from '../../src/consensus/state-machine/state-machine.ts';
 import { callText } from '../../src/definitions/calls/call-text.ts';
 import { formatOfCall, UnreadableData } from '../../src/definitions/format-rules.ts';
-import { decodeValue, encodeCall, type Failure, type FormatVersion } from '../../src/definitions/format.ts';
+import {
+  BuiltInCommand,
+  decodeValue,
+  encodeCall,
+  type Failure,
+  type FormatVersion,
+} from '../../src/definitions/format.ts';
 import { DefinedReplica } from '../../src/definitions/replica.ts';
 import { compareSnapshots } from '../../src/definitions/snapshots/snapshot.ts';
 import { readStatePage } from '../../src/definitions/state-pages.ts';
@@ -119,6 +125,13 @@ test('a read changes no hash, a change in place counts and is undone, and a diff
   assert.throws(() => hashValue(new WeakSet()), /a known type/);
 });
 
+test('a query changes only its own copy of a typed array', () => {
+  const state = () => ({ scores: Int32Array.of(2, 1) });
+  const queries = { sorted: ({ scores }: { scores: Int32Array }) => scores.sort() };
+  const replica = defineStateMachine({ name: 'scores', state, commands: {}, queries })();
+  deepStrictEqual([query(replica, 'sorted'), replica.state()], [Int32Array.of(1, 2), state()]);
+});
+
 test('the values of another realm are taken, but no polyfill, subclass, key or further field', () => {
   for (const source of ['Temporal.PlainDate.from("2030-03-31")', 'Int16Array.of(1)']) {
     const { value } = store(runInNewContext(source)).replica.state() as { value: unknown };
@@ -169,6 +182,29 @@ test('an earlier format refuses them in its own words, and only the caller learn
     [[day], ['["Leaf",']].map((args) => formatOfCall(encodeCall('keep', args, 0, 2))),
     [5, 2],
   );
+});
+
+test('the migration of an earlier format keeps its refusal too', () => {
+  const options = { name: 'one', state: () => ({ isCopied: false }), commands: {} };
+  const migrate = () => {
+    try {
+      return { isCopied: copy(day).equals(day) };
+    } catch {
+      return { isCopied: false };
+    }
+  };
+  const second = defineStateMachine({ ...options, version: 2, previous: defineStateMachine(options), migrate });
+  for (const format of [4, 5] as const) {
+    const replica = second();
+    replica.apply(encodeCall(BuiltInCommand.upgrade, [{ from: 1, through: [], to: 2, commands: [] }], 0, format), AT);
+    assert.equal(replica.state(), { isCopied: format === 5 });
+  }
+});
+
+test('proposed bytes of an earlier format cannot bring them in', () => {
+  const entry = Buffer.from(encodeCall('keep', [day])).toString();
+  const outcome = agenda().apply(Buffer.from(entry.replace('conclave/5', 'conclave/4')), AT);
+  assert.is((outcome as Failure).message, 'Unknown type Leaf');
 });
 
 test('a time zone that this Node lacks ends the replica, instead of failing the command', () => {

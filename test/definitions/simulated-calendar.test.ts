@@ -39,6 +39,22 @@ test('runs begin in the first week of 2030, or within a day before the end of a 
   assert.is(reached.size, 1 + 12 + 4);
 });
 
+test('runs with operations begin on 1 January 2030', () => {
+  const stateMachine = defineStateMachine({ name: 'idle', state: () => ({}), commands: { pass: () => undefined } });
+  for (let from = 1; from <= 4; from += 1) {
+    let earliest = Infinity;
+    simulate({
+      stateMachine,
+      operations: (_, calls) => calls.pass(),
+      postconditions: { time: ({ now }) => Boolean((earliest = Math.min(earliest, now))) },
+      from,
+      seeds: 1,
+      nodes: 1,
+    });
+    assert.match(new Date(earliest).toISOString(), /^2030-01-01T00:/);
+  }
+});
+
 test('some days are 29 February 2032, and a stored day is offered as its string', () => {
   for (const schema of [z.iso.date(), z.instanceof(Temporal.PlainDate)]) {
     const days = valuesOf(schema, 200, { value: Temporal.PlainDate.from('2040-05-06') }).map(String);
@@ -62,6 +78,16 @@ test('each new type is generated where a schema refuses the others, and nowhere 
   assert.ok(stays.some((each) => (each as { grace?: unknown } | undefined)?.grace !== undefined));
   for (const schema of [z.unknown(), z.custom((value) => typeof value === 'object')])
     assert.not(valuesOf(schema, 100).some((value) => needsFormat5(leafTypeOf(value))));
+});
+
+test('a run forgets the types that the former one has found, so that its seed replays alone', () => {
+  const values = new ArgumentValues('value', z.instanceof(Temporal.Instant));
+  const drawRun = (): unknown[] => {
+    const random = drawsOf(createRandom(1));
+    values.beginRun();
+    return [String(values.draw(random, new ValuePool(random, {}).forCall(random, 0))), random.fraction()];
+  };
+  assert.equal(drawRun(), drawRun());
 });
 
 test('a field that takes anything gets no new type while a rule over other fields refuses the value', () => {

@@ -4,6 +4,7 @@ import { deepStrictEqual } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { decodeBatch, decodeHead, encodeBatch, encodeHead, keys } from '../../src/etcd/log/layout.ts';
+import { encodeCall, type Failure } from '../../src/definitions/format.ts';
 import { defineStateMachine } from '../../src/definitions/state-machine.ts';
 import { withCluster } from '../support/clusters.ts';
 import { withDataDir } from '../support/storage/data-dirs.ts';
@@ -70,6 +71,16 @@ test('in etcd, the batch of a forced snapshot stays readable', () => {
   const batch = decodeBatch({ ...stored, value }, 'bank (typed)');
   assert.is(batch.isForced, true);
   assert.ok(value.equals(encodeBatch(batch, 'bank (typed)')));
+});
+
+test('the fields of an error stay plain JSON at the greatest depth, as earlier releases have stored them', () => {
+  const deep = `${'['.repeat(201)}${']'.repeat(201)}`;
+  const fail = () => {
+    throw Object.assign(new Error('Deep.'), { deep: JSON.parse(deep) as unknown });
+  };
+  const replica = defineStateMachine({ name: 'deep', state: () => ({}), commands: { fail } })();
+  const { fields } = replica.apply(encodeCall('fail', [], 0, 4), { index: 1, term: 1 }) as Failure;
+  assert.is(fields, `={"deep":${deep}}`);
 });
 
 test.run();

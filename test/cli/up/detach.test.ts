@@ -72,6 +72,8 @@ test('down does not guess between two clusters, needs no token, and forgets one 
   const [first, second] = await Promise.all([up(' --read-only --token secret'), up()]);
   const unclear = await conclave('down');
   assert.equal([unclear.exitCode, unclear.stderr.includes(first), unclear.stderr.includes(second)], [2, true, true]);
+  const guarded = await runCommand(['down', '--url', first], { TMPDIR: join(folder, 'other') });
+  assert.equal([guarded.exitCode, /You did not start/.test(guarded.stderr)], [1, true]);
   assert.is((await conclave(`down --url ${first.replace('127.0.0.1', 'localhost')}`)).exitCode, 0);
   assert.equal([await isReady(first), await isReady(second)], [false, true]);
   const foreign = await runCommand(['down', '--url', second], { TMPDIR: join(folder, 'other') });
