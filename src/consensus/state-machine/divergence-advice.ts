@@ -5,7 +5,7 @@ import { capitalized } from '../../base/text/words.ts';
 import { describeDifference, type ResultDifference } from './result-difference.ts';
 
 const CAUSES =
-  "The usual causes are a library that makes ids, a module's variable or cache, and another version of a library or of Node.";
+  "The usual causes are a library that makes ids, a module's variable or cache, a state() that differs, and another time zone or version of Node or of a library.";
 const RESTART = 'Correct the code, and restart all replicas: stop them all cleanly before you start any.';
 const RESTART_NODES =
   'Keep this process running, since it has no data folder and its end erases the state. ' +
