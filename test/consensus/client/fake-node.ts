@@ -3,6 +3,7 @@
  * a state it answers by itself, like a leader that commits at once, through the real exactly-once state machine.
  */
 import type { MessagePort } from 'node:worker_threads';
+import { unpackReads } from '../../../src/consensus/state-machine/packed-reads.ts';
 import { MessageChannel } from 'node:worker_threads';
 import { must } from '../../../src/base/errors/assert.ts';
 import type { HostToEngine, ParkedResult, ParkedRead, ReadResults, ReadBatch } from '../../../src/consensus/engine.ts';
@@ -98,8 +99,7 @@ export class FakeNode {
         this.replica.receive(message);
         return;
       }
-      this.localReads.push(...message.batch.requests);
-      this.#receiveReads(message.batch);
+      this.#receiveReads(unpackReads(message.batch), this.localReads);
     });
     router.attachNode({ id, instanceId, nodePort: node.port1, storePort: store.port1 });
   }
@@ -225,8 +225,7 @@ export class FakeNode {
 
   #receive(message: HostToEngine): void {
     if (message.kind === 'read') {
-      this.reads.push(...message.batch.requests);
-      this.#receiveReads(message.batch);
+      this.#receiveReads(unpackReads(message.batch), this.reads);
       return;
     }
     const { payloads, admission } = message;
@@ -242,7 +241,8 @@ export class FakeNode {
     }
   }
 
-  #receiveReads(batch: ReadBatch): void {
+  #receiveReads(batch: ReadBatch, received: unknown[]): void {
+    received.push(...batch.requests);
     this.openReads.push(batch);
     const { state } = this;
     if (state === null) return;
