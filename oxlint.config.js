@@ -187,7 +187,7 @@ export default defineConfig({
         'src/runtime/thread.ts',
         'src/console/vite.config.ts',
         'bench/index.ts',
-        'bench/load/{no-op,jobs}-machine.ts',
+        'bench/load/{no-op,jobs,leaders}-machine.ts',
         'src/launchers/node/{jest,node-test,public-types,uvu,vitest}.ts',
       ],
       rules: {

@@ -108,7 +108,7 @@ export const questions: readonly Question[] = [
     quickSeconds: null,
     uses: ['charts', 'kafkaJars'],
   },
-  { name: 'raft-libraries', measure: measureRaftLibraries, seconds: 260, quickSeconds: null },
+  { name: 'raft-libraries', measure: measureRaftLibraries, seconds: 390, quickSeconds: null },
 ];
 
 /** A quick run leaves out benchmarks without a goal, unless they are named. */

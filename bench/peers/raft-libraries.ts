@@ -2,7 +2,7 @@
  * Conclave beside etcd-io/raft and hashicorp/raft. Each has three nodes in one process, with logs in memory. The nodes
  * of the libraries share their memory and pass pointers, where Conclave's threads exchange copies.
  */
-import { startCluster } from '../../src/index.ts';
+import { startCluster, type Cluster } from '../../src/index.ts';
 import { withDataDir } from '../load/data-dir.ts';
 import {
   contender,
@@ -15,6 +15,7 @@ import {
   type Contender,
 } from '../load/in-turns.ts';
 import { leaderChanges, registerBrokers } from '../load/leader-changes.ts';
+import leaders, { leadersMachine } from '../load/leaders-machine.ts';
 import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.ts';
 import type { Figure } from '../report/figure.ts';
 import { notInstalled } from './availability.ts';
@@ -57,6 +58,21 @@ export function measureRaftLibraries({ quick }: { readonly quick: boolean }): Pr
     await using cluster = await startCluster({ nodes: 3 });
     await registerBrokers(cluster.store());
     const { call } = await leaderChanges(cluster.store(), 'topic', STATE);
-    return [...writes, ...(await compare('update leader on 10,000 partitions', 'updateLeader', contender(call)))];
+    const changes = await compare('update leader on 10,000 partitions', 'updateLeader', contender(call));
+    await using defined = await startCluster({ nodes: 3, stateMachine: leadersMachine });
+    const commands = await compare("a definition's command", 'updateLeader', contender(changesOf(defined)));
+    return [...writes, ...changes, ...commands];
   });
+}
+
+/** The same changes as `peers/go/partitions.go` makes. */
+function changesOf(cluster: Cluster): () => Promise<unknown> {
+  const client = cluster.client(leaders);
+  let sequence = 0;
+  return () => {
+    sequence += 1;
+    const topic = `topic-${Math.floor(sequence / STATE.partitionsEach) % STATE.topics}`;
+    const partition = sequence % STATE.partitionsEach;
+    return client.change({ topic, partition, leader: 1 + (sequence % 3), leaderEpoch: sequence });
+  };
 }
