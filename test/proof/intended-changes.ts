@@ -11,12 +11,4 @@ export interface IntendedChange {
   readonly after: string;
 }
 
-export const INTENDED_CHANGES: readonly IntendedChange[] = [
-  {
-    failing: 'recipes/languages.test.ts',
-    row: 'The launchers need Python 3.15, Java 25 or Go 1.27.',
-    file: 'test/recipes/go/go.mod',
-    before: 'go 1.26.0',
-    after: 'go 1.27',
-  },
-];
+export const INTENDED_CHANGES: readonly IntendedChange[] = [];

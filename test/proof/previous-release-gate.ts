@@ -16,7 +16,7 @@ import { findTestFiles } from '../test-files.ts';
 import type { Gate, GateOptions } from './gate.ts';
 import { INTENDED_CHANGES } from './intended-changes.ts';
 
-const PREVIOUS_RELEASE = '2efaee36';
+const PREVIOUS_RELEASE = '143c8fb5';
 /** The last two name pages of the manual, which a later release can add or move. */
 const FROM_RELEASE = [
   'README.md',
