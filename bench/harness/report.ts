@@ -57,7 +57,8 @@ export function formatRows({ measurements }: BenchmarkResult): string {
 function formatCalls({ calls, ...measurement }: Measurement): string[] {
   if (calls === undefined) return [];
   const name = oneLine(nameOf(measurement));
-  if (calls.length === 0) return [`${name}: no call of a store or a typed client has succeeded.`];
+  if (calls.length === 0)
+    return [`${name}: no call on the benchmark's own cluster has succeeded, and only those are measured.`];
   const hasHandlers = calls.some(({ handlerUs }) => handlerUs !== undefined);
   const headings = ['CALL', 'SHARE', 'CALLS/S', 'P50', 'P99', 'MAX', ...(hasHandlers ? ['HANDLER'] : [])];
   const rows = calls.map(({ name: call, share, callsPerSecond, latency, handlerUs }) => [

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { labelOf } from '../../src/console/state/sequence-text.ts';
-import { Sequence } from '../../src/console/state/sequence.ts';
+import { Sequence, withoutPreVotes } from '../../src/console/state/sequence.ts';
 import type { LinkItem } from '../../src/index.ts';
 
 const test = suite('page: the rows of the sequence diagram');
@@ -44,7 +44,7 @@ test('accepted appends and dropped messages fold, also between each other', () =
   ]);
   assert.equal(rowsOf(LEADS, ...traffic.flat()), [
     'node 1 is leader in term 2',
-    '1→2 appendEntries, term 2: 1000 sent, none refused',
+    '1→2 appendEntries, term 2: 1000 sent, 1000 acknowledged',
     '1→3 appendEntries, term 2: 1000 dropped',
   ]);
 });
@@ -52,12 +52,36 @@ test('accepted appends and dropped messages fold, also between each other', () =
 test('a refused append and one that repairs a log get their own rows', () => {
   const discard: LinkItem = { at: 0, kind: 'discard', node: 3, fromIndex: 5 };
   assert.equal(rowsOf(append(2, 6), append(3, 6), response(3, 6, false), append(3, 4), discard, response(3, 5)), [
-    '1→2 appendEntries, term 2: 1 sent, none refused',
-    '1→3 appendEntries, term 2: 1 after index 6 of term 2',
+    '1→2 appendEntries, term 2: 1 sent, 0 acknowledged',
+    '1→3 appendEntries, term 2: 1 entry after index 6 of term 2',
     '3→1 appendResponse, term 2: no match at 6',
-    '1→3 appendEntries, term 2: 1 after index 4 of term 2',
+    '1→3 appendEntries, term 2: 1 entry after index 4 of term 2',
     'node 3 discards its entries from index 5',
     '3→1 appendResponse, term 2: matches up to 5',
+  ]);
+});
+
+test('a new stream is marked once, and its traffic folds apart from the earlier', () => {
+  const sequence = new Sequence();
+  sequence.noteGap();
+  sequence.add(append(2, 1));
+  sequence.noteGap();
+  sequence.noteGap();
+  sequence.add(append(2, 1));
+  const sent = 'appendEntries, term 2: 1 sent, 0 acknowledged';
+  assert.equal(sequence.rows.map(labelOf), [sent, 'not watched for a while', sent]);
+});
+
+test('the pre-votes can be left out, with their role', () => {
+  const sequence = new Sequence();
+  sequence.add({ ...LEADS, role: 'preCandidate' });
+  sequence.add({ ...vote(2), kind: 'requestPreVote' } as LinkItem);
+  sequence.add({ ...granted(2), kind: 'preVoteResponse' } as LinkItem);
+  const follows = { ...LEADS, role: 'follower' } as LinkItem;
+  for (const item of [follows, LEADS, follows]) sequence.add(item);
+  assert.equal(withoutPreVotes(sequence.rows).map(labelOf), [
+    'node 1 is leader in term 2',
+    'node 1 is follower in term 2',
   ]);
 });
 

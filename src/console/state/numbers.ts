@@ -38,8 +38,13 @@ export function niceCeiling(value: number): number {
 }
 
 /** The time of day with seconds. */
-export function clock(unixMs: number): string {
-  return new Date(unixMs).toLocaleTimeString('en-GB');
+export function clock(unixMs: number, options?: Intl.DateTimeFormatOptions): string {
+  return new Date(unixMs).toLocaleTimeString('en-GB', {
+    hour: '2-digit',
+    minute: '2-digit',
+    second: '2-digit',
+    ...options,
+  });
 }
 
 /** The time of day, after the date unless that is the one of `nowMs`. */

@@ -5,11 +5,11 @@ import type { MessageRow, Row } from './sequence.ts';
 
 /** What is written above the arrow. */
 export function labelOf(row: Row): string {
-  if (!('count' in row)) return describeLinkItem(row.item);
-  const { item, count, isFolded } = row;
+  if (!('count' in row)) return row.item.kind === 'gap' ? 'not watched for a while' : describeLinkItem(row.item);
+  const { item, count, accepted, isFolded } = row;
   const name = `${item.kind}, term ${item.term}`;
   if (item.dropped) return `${name}: ${count > 1 ? `${count} ` : ''}dropped`;
-  if (item.kind === 'appendEntries' && isFolded) return `${name}: ${count} sent, none refused`;
+  if (item.kind === 'appendEntries' && isFolded) return `${name}: ${count} sent, ${accepted} acknowledged`;
   return `${name}${isFolded && count > 1 ? `: ${count} times` : outcomeOf(item)}`;
 }
 
@@ -22,7 +22,7 @@ function outcomeOf(message: LinkMessage): string {
   if ('granted' in message) return message.granted ? ': granted' : ': refused';
   if ('lastLogIndex' in message) return `: log ends at ${message.lastLogIndex} of term ${message.lastLogTerm}`;
   if (message.kind === 'appendEntries')
-    return `: ${message.entries} after index ${message.previousIndex} of term ${message.previousTerm}`;
+    return `: ${message.entries} ${message.entries === 1 ? 'entry' : 'entries'} after index ${message.previousIndex} of term ${message.previousTerm}`;
   if (message.kind !== 'appendResponse') return '';
   return message.success ? `: matches up to ${message.index}` : `: no match at ${message.index}`;
 }

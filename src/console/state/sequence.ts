@@ -17,11 +17,16 @@ export interface MessageRow {
   readonly from: readonly number[];
   readonly to: readonly number[];
   readonly count: number;
+  /** For folded appends: the successful responses, which get no row. */
+  readonly accepted: number;
   /** Whether it stands for repeated messages, whose other fields may differ. */
   readonly isFolded: boolean;
 }
 
-export type Row = MessageRow | { readonly number: number; readonly item: Exclude<LinkItem, LinkMessage> };
+/** `gap`: the diagram has not watched for a while, and the process may have restarted meanwhile. */
+type Mark = Exclude<LinkItem, LinkMessage> | { readonly kind: 'gap' };
+
+export type Row = MessageRow | { readonly number: number; readonly item: Mark };
 
 type Append = Extract<LinkMessage, { kind: 'appendEntries' }>;
 
@@ -39,6 +44,13 @@ export class Sequence {
     else this.#addSingle(item);
   }
 
+  /** Call it when a new stream begins. */
+  noteGap(): void {
+    const { kind = 'gap' } = this.rows.at(-1)?.item ?? {};
+    if (kind !== 'gap') this.#push({ number: this.#nextNumber(), item: { kind: 'gap' } });
+    this.#appends.clear();
+  }
+
   #addTraffic(message: LinkMessage): void {
     if (message.kind === 'appendResponse' && !message.dropped) {
       if (!message.success) {
@@ -46,7 +58,12 @@ export class Sequence {
         this.#addSingle(message);
         return;
       }
-      if (this.#findFolded((row) => isAppendTo(row, message.from)) >= 0) return;
+      const position = this.#findFolded((row) => isAppendTo(row, message.from));
+      const appends = this.rows[position] as MessageRow | undefined;
+      if (appends !== undefined) {
+        this.rows[position] = { ...appends, accepted: appends.accepted + 1 };
+        return;
+      }
     }
     const row = this.#merge(
       this.#findFolded(({ item }) => isRepeated(item, message)),
@@ -104,6 +121,7 @@ export class Sequence {
       from: withId(row?.from ?? [], item.from),
       to: withId(row?.to ?? [], item.to),
       count: (row?.count ?? 0) + 1,
+      accepted: row?.accepted ?? 0,
       isFolded,
     };
     if (row === undefined) this.#push(merged);
@@ -124,7 +142,18 @@ function isOfElection({ kind }: LinkMessage): boolean {
   return ['requestPreVote', 'preVoteResponse', 'requestVote', 'voteResponse', 'timeoutNow'].includes(kind);
 }
 
-function isResponse({ kind }: LinkItem): boolean {
+/** They are most rows of an election among many nodes. A return to the former role and term is left out with them. */
+export function withoutPreVotes(rows: readonly Row[]): Row[] {
+  const termsOfPreVotes = new Map<number, number | undefined>();
+  return rows.filter(({ item }) => {
+    if (item.kind !== 'role') return item.kind !== 'requestPreVote' && item.kind !== 'preVoteResponse';
+    const isReturn = item.role === 'follower' && termsOfPreVotes.get(item.node) === item.term;
+    termsOfPreVotes.set(item.node, item.role === 'preCandidate' ? item.term : undefined);
+    return item.role !== 'preCandidate' && !isReturn;
+  });
+}
+
+function isResponse({ kind }: Row['item']): boolean {
   return kind.endsWith('Response');
 }
 

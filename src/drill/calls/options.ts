@@ -25,7 +25,7 @@ export interface CallDrillOptions<Prepared = unknown, Result = unknown> extends 
   check?: (cluster: Cluster, context: CallDrillContext<Prepared, Result>) => unknown;
   /** The names of the methods to hit. Default: all that `run` calls. */
   calls?: string | readonly string[];
-  /** How many calls of each method get every error. Later writes get only `OutcomeUnknown`. Default: 3. */
+  /** How many calls of each method get every error. Later writes get no late effect. Default: 3. */
   callsPerMethod?: number;
   /** The limit for `setUp`, `run` and `check` together. Default: 30,000. */
   runTimeoutMs?: number;

@@ -165,6 +165,22 @@ async function takeWithoutBrokers(browser: Browser): Promise<void> {
   );
 }
 
+/** The picture for the README. */
+async function takeElection(browser: Browser): Promise<void> {
+  await withCluster('election', { nodes: 3 }, (nodes) =>
+    withService(nodes, { version: packageVersion() }, ({ url }) =>
+      withPage(browser, { url, viewport: { width: 860, height: 900 } }, async (page) => {
+        await delay(2 * SETTLE_MS);
+        await nodes.store().registerBroker({ id: 1, addr: 'broker-1:9092' });
+        await (await nodes.waitForLeader()).kill();
+        await delay(2 * SETTLE_MS);
+        const panel = must(await page.locator('.panel-raft-messages').boundingBox(), 'a diagram');
+        await page.screenshot({ path: join(MANUAL, 'election.png'), fullPage: true, clip: { ...panel, height: 350 } });
+      }),
+    ),
+  );
+}
+
 async function takeWithFaults(cluster: Cluster, page: Page, url: string, folder: string): Promise<void> {
   await cluster.link(1, 2).setFaults({ delayMs: 20, dropRate: 0.05 });
   await cluster.broker(3).kill();
@@ -209,5 +225,6 @@ await withService(cluster, { version: packageVersion(), deadlineMs: 900_000 }, (
 );
 await cluster.stop();
 if (folder === undefined) await takeWithoutBrokers(browser);
+if (folder === undefined) await takeElection(browser);
 if (folder === undefined) await takeTrace(browser);
 await browser.close();

@@ -6,7 +6,7 @@ import { Panel } from '../../components/panel.tsx';
 import { Rows } from '../../components/rows.tsx';
 import { clock } from '../../state/numbers.ts';
 import { detailsOf, labelOf } from '../../state/sequence-text.ts';
-import { hubOf, type MessageRow, type Row } from '../../state/sequence.ts';
+import { hubOf, withoutPreVotes, type MessageRow, type Row } from '../../state/sequence.ts';
 import { SHAPES } from '../../state/traffic.ts';
 import { useSequence } from './raft-stream.ts';
 
@@ -32,11 +32,12 @@ export function RaftMessages({ dashboard }: { readonly dashboard: DashboardState
 
 function Diagram({ nodes }: { readonly nodes: readonly DashboardNode[] }): JSX.Element {
   const [withHeartbeats, setHeartbeats] = useState(false);
+  const [withPreVotes, setPreVotes] = useState(false);
   const live = useSequence(withHeartbeats);
   const [paused, setPaused] = useState<readonly Row[] | null>(null);
   const [selected, setSelected] = useState<number | null>(null);
   const [isAtEnd, setAtEnd] = useState(true);
-  const rows = paused ?? live;
+  const rows = withPreVotes ? (paused ?? live) : withoutPreVotes(paused ?? live);
   const lanes = new Map(nodes.map(({ id }, position) => [id, (100 * (position + 0.5)) / nodes.length]));
   const laneOf: LaneOf = (id) => lanes.get(id);
   const details = rows.find((row): row is MessageRow => row.number === selected && 'count' in row);
@@ -48,6 +49,9 @@ function Diagram({ nodes }: { readonly nodes: readonly DashboardNode[] }): JSX.E
         <button type="button" onClick={() => setPaused(paused === null ? live : null)}>
           {paused === null ? 'Freeze diagram' : 'Follow messages'}
         </button>
+        <label>
+          <input type="checkbox" checked={withPreVotes} onChange={() => setPreVotes(!withPreVotes)} /> Pre-votes
+        </label>
         <label>
           <input type="checkbox" checked={withHeartbeats} onChange={() => setHeartbeats(!withHeartbeats)} /> Heartbeats
         </label>
@@ -84,7 +88,9 @@ function Diagram({ nodes }: { readonly nodes: readonly DashboardNode[] }): JSX.E
         />
       </div>
       <p class="note sequence-details" role="status" aria-label="Fields of the selected message">
-        {details === undefined ? 'Select an arrow for its fields.' : `${clock(details.item.at)} ${detailsOf(details)}`}
+        {details === undefined
+          ? 'Select an arrow for its fields.'
+          : `${clock(details.item.at, { fractionalSecondDigits: 3 })} ${detailsOf(details)}`}
       </p>
     </div>
   );
@@ -126,7 +132,7 @@ function Arrow({ row, laneOf, isSelected, onSelect }: ArrowProps): JSX.Element {
 
 function Mark({ row, laneOf }: { readonly row: Exclude<Row, MessageRow>; readonly laneOf: LaneOf }): JSX.Element {
   const { item } = row;
-  const lane = item.kind === 'skipped' ? undefined : laneOf(item.node);
+  const lane = 'node' in item ? laneOf(item.node) : undefined;
   return (
     <div class={`sequence-row mark ${item.kind === 'role' ? item.role : item.kind}`}>
       <Label at={lane ?? 50} text={labelOf(row)} />

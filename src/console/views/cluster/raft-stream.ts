@@ -21,8 +21,7 @@ export function useSequence(withHeartbeats: boolean): readonly Row[] {
       timer = undefined;
       setRows([...sequence.rows]);
     };
-    void follow(`/v1/events?include=raft${withHeartbeats ? ',heartbeats' : ''}`, ending.signal, (item) => {
-      sequence.add(item);
+    void follow(`/v1/events?include=raft${withHeartbeats ? ',heartbeats' : ''}`, ending.signal, sequence, () => {
       timer ??= window.setTimeout(draw, DRAW_INTERVAL_MS);
     });
     return () => ending.abort();
@@ -41,15 +40,19 @@ function useVisibility(): boolean {
 }
 
 /** The page's own stream explains a lost connection, so this one only reconnects. */
-async function follow(path: string, signal: AbortSignal, take: (item: LinkItem) => void): Promise<void> {
+async function follow(path: string, signal: AbortSignal, sequence: Sequence, onChange: () => void): Promise<void> {
   while (!signal.aborted) {
     try {
       const { body } = await ask(path, { headers: authorization(), signal });
+      sequence.noteGap();
       const parser = createParser({
-        onEvent: ({ event, data }) => event === 'raft' && take(JSON.parse(data) as LinkItem),
+        onEvent: ({ event, data }) => event === 'raft' && sequence.add(JSON.parse(data) as LinkItem),
       });
       const reader = body?.pipeThrough(new TextDecoderStream()).getReader();
-      for (let read = await reader?.read(); read?.done === false; read = await reader?.read()) parser.feed(read.value);
+      for (let read = await reader?.read(); read?.done === false; read = await reader?.read()) {
+        parser.feed(read.value);
+        onChange();
+      }
     } catch {
       // It tries again below.
     }
