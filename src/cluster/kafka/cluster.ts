@@ -238,7 +238,7 @@ export interface OffsetReset extends Wait {
   to?: 'earliest' | 'latest' | number;
   /** Moves to the first message at or after this time: milliseconds since 1970, or a date. */
   time?: number | Date;
-  /** Moves each committed offset by this much, but not beyond the start or the end. */
+  /** Moves each committed offset by this much, but not beyond the start or the end. Other partitions are left out. */
   shiftBy?: number;
   /**
    * Default: the topics in which the group has offsets. If topics are given, a group that does not exist is created.

@@ -18,7 +18,8 @@ const OPTIONS = [...TARGETS, 'topics', 'partition', 'validateOnly'];
 const LARGEST = Number.MAX_SAFE_INTEGER;
 
 type Found = PartitionOffsets & Omit<MovedOffset, 'offset'>;
-type Target = (found: Found, client: KafkaClient) => number | Promise<number>;
+/** Gives the new offset of a partition, or null to leave it out. */
+type Target = (found: Found, client: KafkaClient) => number | null | Promise<number>;
 
 export async function resetOffsets(
   cluster: HelperContext,
@@ -52,14 +53,8 @@ export async function resetOffsets(
     const topics = new Set(wanted ?? committed.map(({ topic }) => topic));
     if (topics.size === 0) throw withoutTopics(groupId, group !== undefined);
     const before = new Map(committed.map(({ topic, partition, offset }) => [partitionId(topic, partition), offset]));
-    const moved: MovedOffset[] = [];
-    for (const topic of topics) {
-      for (const each of await findPartitions(client, topic, only)) {
-        const { partition } = each;
-        const topicPartition = { topic, partition, previous: before.get(partitionId(topic, partition)) ?? null };
-        moved.push({ ...topicPartition, offset: await target({ ...each, ...topicPartition }, client) });
-      }
-    }
+    const moved = await findNewOffsets(client, { topics, only, before, target });
+    if (moved.length === 0) throw invalid(`Group "${groupId}" has no committed offset to shift in these partitions.`);
     if (validateOnly) return moved;
     const offsets = moved.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
     if (group?.type === 'share') {
@@ -71,6 +66,28 @@ export async function resetOffsets(
       throw new ClusterError('TopicNotFound', `Topic "${refused.topic}" was deleted during the call.`);
     return moved;
   });
+}
+
+interface Move {
+  readonly topics: ReadonlySet<string>;
+  /** Null: all partitions. */
+  readonly only: number | null;
+  /** The committed offsets, by partition id. */
+  readonly before: ReadonlyMap<string, number>;
+  readonly target: Target;
+}
+
+async function findNewOffsets(client: KafkaClient, { topics, only, before, target }: Move): Promise<MovedOffset[]> {
+  const moved: MovedOffset[] = [];
+  for (const topic of topics) {
+    for (const each of await findPartitions(client, topic, only)) {
+      const { partition } = each;
+      const topicPartition = { topic, partition, previous: before.get(partitionId(topic, partition)) ?? null };
+      const offset = await target({ ...each, ...topicPartition }, client);
+      if (offset !== null) moved.push({ ...topicPartition, offset });
+    }
+  }
+  return moved;
 }
 
 function withoutTopics(groupId: string, exists: boolean): ClusterError {
@@ -109,10 +126,7 @@ function atTime(time: number): Target {
 }
 
 function shifted(distance: number): Target {
-  return ({ topic, partition, previous, start, end }) => {
-    if (previous !== null) return Math.min(end, Math.max(start, previous + distance));
-    throw invalid(`The group has no committed offset to shift in partition ${partition} of topic "${topic}".`);
-  };
+  return ({ previous, start, end }) => (previous === null ? null : Math.min(end, Math.max(start, previous + distance)));
 }
 
 function atOffset(offset: number): Target {
