@@ -6,6 +6,8 @@ import type { TopicMessage, UsedSchema } from '../../index.ts';
 export interface ServedDecoded {
   readonly schemaId: number;
   readonly schemaType: UsedSchema['type'];
+  /** Only for Protobuf. */
+  readonly messageType?: string;
   /** A string, so that long numbers keep their digits. */
   readonly json: string;
 }
@@ -46,8 +48,13 @@ type Found = TopicMessage<Uint8Array | null> & { readonly decodings?: Decodings 
 export function withJson(message: TopicMessage<unknown>): Found {
   const { value, rawValue = null, schema, keySchema, decodedKey, undecodable, undecodableKey } = message;
   const isPlain = rawValue !== null && rawValue[0] !== 0 && isUtf8(rawValue);
-  const served = ({ id, type }: UsedSchema, data: unknown): ServedDecoded => {
-    return { schemaId: id, schemaType: type, json: decodedJson(data) };
+  const served = ({ id, type, messageType }: UsedSchema, data: unknown): ServedDecoded => {
+    return {
+      schemaId: id,
+      schemaType: type,
+      ...(messageType !== undefined && { messageType }),
+      json: decodedJson(data),
+    };
   };
   const decodings = {
     ...(schema && { decoded: served(schema, value) }),

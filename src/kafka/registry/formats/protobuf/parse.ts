@@ -122,6 +122,10 @@ class ProtobufSchema implements ParsedSchema {
     return decodeMessage(type, body);
   }
 
+  messageTypeOf(bytes: Uint8Array): string {
+    return readIndexes(this.#indexed(), bytes).type.fullName;
+  }
+
   #find(path: string): ProtoFile | undefined {
     return this.#referred.get(path) ?? findBuiltIn(path);
   }
