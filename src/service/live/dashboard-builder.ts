@@ -1,6 +1,7 @@
 /**
- * Builds the dashboard state for the live page. Counters are read from the threads each time. Health is evaluated less
- * often, since that costs more when much changes. `event-streams.ts` sends the result.
+ * Builds the dashboard state for the live page. The leader, the nodes' states, their faults and the health all come
+ * from one status, so they cannot contradict each other. That status costs more than the metrics, which add the
+ * counters and tell when it is out of date. `event-streams.ts` sends the result.
  */
 import type {
   BrokerMetrics,
@@ -8,11 +9,11 @@ import type {
   ClusterStatus,
   EtcdStatus,
   HistogramCounts,
-  NodeMetrics,
   NodeStatus,
 } from '../../index.ts';
 import { faultsInForce } from '../results/faults-in-force.ts';
 import { partitionIn, withPartitionAsOne } from '../results/network-partition.ts';
+import { describeNode, indexesIn, isOutdated, type LogIndexes } from './node-states.ts';
 import { latencyBetween } from './latency.ts';
 import type { ServiceLimits } from '../limits.ts';
 import type {
@@ -22,6 +23,7 @@ import type {
   DashboardNode,
   DashboardState,
 } from './dashboard-state.ts';
+import type { FaultInForce } from '../../cluster/kafka/faults/faults-in-force.ts';
 import { summarizeDivergence } from '../../cluster/status.ts';
 import { isEtcd } from '../../etcd/is-etcd.ts';
 import type { Served, ServedStatus } from '../served.ts';
@@ -39,11 +41,10 @@ export class DashboardBuilder {
   readonly #sources: Sources;
   #status: ServedStatus | null = null;
   #statusAtMs = 0;
-  #checkedStates = '';
   #writeSeconds: HistogramCounts | null = null;
   #readSeconds: HistogramCounts | null = null;
-  /** The last known state of nodes that are not responding. */
-  readonly #lastKnown = new Map<number, DashboardNode>();
+  /** The last log indexes that each node has reported. */
+  readonly #lastIndexes = new Map<number, LogIndexes>();
 
   constructor(sources: Sources) {
     this.#sources = sources;
@@ -51,12 +52,10 @@ export class DashboardBuilder {
 
   async make(): Promise<DashboardState> {
     const { served, options, limits, startedAtMs } = this.#sources;
-    const metrics = await served.handle.metrics({ metadata: false });
-    const status = await this.#judgement(metrics);
+    const { status, metrics } = await this.#gather();
     const { healthy, reasons, metadata } = status;
     const advice = reasons.find((each) => each.advice !== undefined)?.advice;
-    const divergenceSummary = isEtcd(status) ? undefined : summarizeDivergence(status);
-    const faults = withPartitionAsOne(faultsInForce(served, status, metrics), metrics);
+    const faults = withChaosFirst(withPartitionAsOne(faultsInForce(served, status, metrics), metrics));
     return {
       at: Date.now(),
       version: options.version,
@@ -68,7 +67,6 @@ export class DashboardBuilder {
       upMs: Math.round(performance.now() - startedAtMs),
       ...(isEtcd(status) ? withoutNodes(status, metrics) : this.#members(status, metrics)),
       ...(advice !== undefined && { advice }),
-      ...(divergenceSummary !== undefined && { divergenceSummary }),
       stateMachine: served.machine && { name: served.machine.name, version: status.version ?? null },
       partition: partitionIn(metrics),
       healthy,
@@ -81,35 +79,40 @@ export class DashboardBuilder {
     };
   }
 
+  /** Uses the cached status, unless it is old or the metrics contradict it. */
+  async #gather(): Promise<{ status: ServedStatus; metrics: ClusterMetrics }> {
+    const { served, limits } = this.#sources;
+    const readMetrics = (): Promise<ClusterMetrics> => served.handle.metrics({ metadata: false });
+    const metrics = await readMetrics();
+    const fitsMetrics = (status: ServedStatus): boolean => isEtcd(status) || !isOutdated(status, metrics);
+    const now = performance.now();
+    const isOld = now - this.#statusAtMs >= limits.pictureHealthMs;
+    if (this.#status !== null && !isOld && fitsMetrics(this.#status)) return { status: this.#status, metrics };
+    const status = await served.handle.status();
+    this.#status = status;
+    this.#statusAtMs = now;
+    // If the cluster has changed between the two calls, the metrics are the older one.
+    return { status, metrics: fitsMetrics(status) ? metrics : await readMetrics() };
+  }
+
   #members(status: ClusterStatus, metrics: ClusterMetrics): Members {
-    const nodes = metrics.nodes.map((node) => this.#describeNode(node, status));
+    const divergenceSummary = summarizeDivergence(status);
     return {
       engine: null,
-      leader: leaderAmong(nodes)?.id ?? null,
-      term: Math.max(0, ...nodes.map(({ term }) => term)),
-      nodes,
+      leader: status.leader,
+      term: status.term,
+      nodes: status.nodes.map((node) => this.#describeNode(node, metrics)),
       links: status.links.map((link) => describeLink(link, metrics)),
+      ...(divergenceSummary !== undefined && { divergenceSummary }),
+      ...(status.divergence && { soundNodes: status.divergence.soundNodes }),
     };
   }
 
-  /** Returns the cached status, unless it is old or nodes and links have changed since. */
-  async #judgement(metrics: ClusterMetrics): Promise<ServedStatus> {
-    const now = performance.now();
-    const states = statesOf(metrics);
-    const isOld = now - this.#statusAtMs >= this.#sources.limits.pictureHealthMs;
-    if (this.#status === null || isOld || states !== this.#checkedStates) {
-      this.#statusAtMs = now;
-      this.#checkedStates = states;
-      this.#status = await this.#sources.served.handle.status();
-    }
-    return this.#status;
-  }
-
-  #describeNode(metrics: NodeMetrics, status: ClusterStatus): DashboardNode {
-    const checked = status.nodes.find(({ id }) => id === metrics.node);
-    const known = describeNode(metrics, checked, this.#lastKnown.get(metrics.node));
-    this.#lastKnown.set(metrics.node, known);
-    return { ...known, ...(checked?.region !== undefined && { region: checked.region }) };
+  #describeNode(node: NodeStatus, { nodes }: ClusterMetrics): DashboardNode {
+    const metrics = nodes.find((each) => each.node === node.id);
+    const indexes = indexesIn(metrics);
+    if (indexes !== null) this.#lastIndexes.set(node.id, indexes);
+    return describeNode(node, metrics, this.#lastIndexes.get(node.id));
   }
 
   #describeClient({ client }: ClusterMetrics): DashboardClient {
@@ -129,7 +132,10 @@ function optionsOf({ cluster }: Served): Pick<DashboardState, 'hasAdvice' | 'pre
   };
 }
 
-type Members = Pick<DashboardState, 'engine' | 'leader' | 'term' | 'nodes' | 'links'>;
+type Members = Pick<
+  DashboardState,
+  'engine' | 'leader' | 'term' | 'nodes' | 'links' | 'divergenceSummary' | 'soundNodes'
+>;
 
 /** Leaves out what each dashboard update counts anyway. */
 function withoutNodes(status: EtcdStatus, { nodes: [counted] }: ClusterMetrics): Members {
@@ -137,67 +143,15 @@ function withoutNodes(status: EtcdStatus, { nodes: [counted] }: ClusterMetrics):
   return { engine: { ...status, appliedIndex }, leader: null, term: status.head.term, nodes: [], links: [] };
 }
 
-/** The states that health depends on, which rarely change. */
-function statesOf({ nodes, links }: ClusterMetrics): string {
-  return JSON.stringify([
-    nodes.map(({ node, up, paused, raft }) => [node, up, paused, raft?.role, raft?.voter]),
-    links.map(({ ends, state }) => [ends, state]),
-  ]);
+/** The faults that a chaos causes come and go, and would move its row in a list. */
+function withChaosFirst(faults: readonly FaultInForce[]): FaultInForce[] {
+  const rank = ({ path }: FaultInForce): number => (path.startsWith('/v1/chaos/') ? 0 : 1);
+  return faults.toSorted((one, other) => rank(one) - rank(other));
 }
 
 /** Copies the histogram, since the host's own thread continues to count in the original. */
 function copyOf({ bounds, counts, sum }: HistogramCounts): HistogramCounts {
   return { bounds, counts: [...counts], sum };
-}
-
-function describeNode(
-  metrics: NodeMetrics,
-  checked: NodeStatus | undefined,
-  known: DashboardNode | undefined,
-): DashboardNode {
-  const { node: id, up, paused, raft, store } = metrics;
-  if (raft !== null && store !== null) {
-    const { role, voter, term, commitIndex, lastLogIndex, snapshotIndex } = raft;
-    const { appliedIndex } = store;
-    return {
-      id,
-      role,
-      voter,
-      paused,
-      term,
-      commitIndex,
-      appliedIndex,
-      lastLogIndex,
-      snapshotIndex,
-      answers: true,
-    };
-  }
-  const last = known ?? checked;
-  const silent = { ...NOTHING_KNOWN, ...(last === undefined ? {} : countsOf(last)), id, paused, answers: false };
-  // The status knows if another node has replaced a leader that does not respond.
-  if (up) return { ...silent, role: runningRoleOf(paused ? last : (checked ?? known)) };
-  return {
-    ...silent,
-    role: 'stopped',
-    ...(checked?.stopReason === undefined ? {} : { stopReason: checked.stopReason }),
-  };
-}
-
-function runningRoleOf(last: DashboardNode | NodeStatus | undefined): NodeStatus['role'] {
-  return last === undefined || last.role === 'stopped' ? 'follower' : last.role;
-}
-
-const NOTHING_KNOWN = { voter: false, term: 0, commitIndex: 0, appliedIndex: 0, lastLogIndex: 0, snapshotIndex: 0 };
-
-function countsOf(known: DashboardNode | NodeStatus): typeof NOTHING_KNOWN {
-  const { voter, term, commitIndex, appliedIndex, lastLogIndex, snapshotIndex } = known;
-  return { voter, term, commitIndex, appliedIndex, lastLogIndex, snapshotIndex };
-}
-
-/** The leader with the highest term. Another node may still believe that it leads. */
-function leaderAmong(nodes: readonly DashboardNode[]): DashboardNode | null {
-  const leaders = nodes.filter(({ role, paused }) => role === 'leader' && !paused);
-  return leaders.sort((one, other) => other.term - one.term)[0] ?? null;
 }
 
 function describeBroker({ broker: id, state, counts }: BrokerMetrics): DashboardBroker {

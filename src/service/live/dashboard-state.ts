@@ -44,7 +44,6 @@ export interface DashboardState {
   readonly stateMachine: { readonly name: string; readonly version: number | null } | null;
   readonly leader: number | null;
   readonly term: number;
-  /** These four are updated less often than the rest. */
   readonly healthy: boolean;
   readonly reasons: readonly HealthProblem[];
   readonly metadata: MetadataHealth | null;
@@ -52,6 +51,8 @@ export interface DashboardState {
   readonly advice?: string;
   /** Which Raft nodes have diverged, and which are sound. */
   readonly divergenceSummary?: string;
+  /** The nodes that are known to have the acknowledged state. Absent unless a node has diverged. */
+  readonly soundNodes?: readonly number[];
   readonly nodes: readonly DashboardNode[];
   readonly links: readonly DashboardLink[];
   /** The groups of nodes that cannot reach each other. Null if the network is not partitioned. */
@@ -60,14 +61,14 @@ export interface DashboardState {
   readonly brokers: readonly DashboardBroker[];
   /** The number of active faults, and the descriptions of the first few. A network partition counts as one. */
   readonly groupedFaults: FaultSummary;
-  /** The same faults as `GET /v1/faults?grouped=true` lists them, up to a limit. */
+  /** The same faults as `GET /v1/faults?grouped=true` lists them, up to a limit. A chaos comes first. */
   readonly faults: readonly FaultInForce[];
   readonly client: DashboardClient;
 }
 
 /** For a dead, paused or unresponsive node, the counters are the last known ones. */
 export interface DashboardNode extends Omit<NodeStatus, 'leader' | 'firstLogIndex'> {
-  /** Whether the node has just reported its counters. */
+  /** Whether the node runs and responds. */
   readonly answers: boolean;
 }
 
