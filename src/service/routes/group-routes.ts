@@ -6,6 +6,7 @@ import { noneFrom } from '../requests/error-response.ts';
 import type { Parts } from '../parts.ts';
 import type { RouteTable } from '../requests/route-table.ts';
 import { withDeletedLag } from '../results/deleted-lag.ts';
+import { withLastStable } from '../results/last-stable.ts';
 
 /** The number of rebalances in a group's description. A separate route lists them all. */
 const SHOWN_REBALANCES = 5;
@@ -26,7 +27,7 @@ export function addGroupRoutes(app: RouteTable, { served, store: { groups } }: P
     return context.json({
       group: { ...group, members: decodeMembers(group) },
       offsets,
-      partitions,
+      partitions: await withLastStable(served, partitions),
       lag,
       deletedLag,
       waiting,

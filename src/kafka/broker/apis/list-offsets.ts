@@ -18,8 +18,11 @@ import { findLeaderReplica, READ_COMMITTED } from './shared/topics.ts';
 import type { NamedPartition } from '../log/partition-state.ts';
 
 export interface LogEnd extends NamedPartition {
-  /** `start`: the log start offset. `written`: the log end offset. Default: the high watermark. */
-  readonly side?: 'start' | 'written';
+  /**
+   * `start`: the log start offset. `stable`: the last stable offset. `written`: the log end offset. Default: the high
+   * watermark.
+   */
+  readonly side?: 'start' | 'stable' | 'written';
   /** If set, only the leader in this epoch returns an offset. */
   readonly leaderEpoch?: number;
 }
@@ -175,5 +178,6 @@ export function findLogEnd(broker: Broker, { topic, partition, side, leaderEpoch
   if (typeof leaderReplica === 'number') return null;
   if (side === 'written') return leaderReplica.replica.log.endOffset;
   if (!leaderReplica.leadership.hasReliableHighWatermark) return null;
+  if (side === 'stable') return leaderReplica.replica.lastStableOffset;
   return side === 'start' ? leaderReplica.replica.log.startOffset : leaderReplica.replica.highWatermark;
 }
