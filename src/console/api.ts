@@ -2,6 +2,7 @@
 import type { ErrorBody } from '../service/requests/error-response.ts';
 import { ADVICE } from '../base/errors/advice.ts';
 import { asSentence } from '../base/text/words.ts';
+import { mayHaveTakenEffect } from './state/outcome.ts';
 import { encode } from './state/route.ts';
 import { authorization } from './token.ts';
 
@@ -15,18 +16,17 @@ export class ApiFailure extends Error {
   /** Whether a change may have taken effect in spite of this failure. */
   readonly isOutcomeUnknown: boolean;
 
-  constructor(code: string, message: string, status = 0, hasNoEffect = false) {
+  constructor(code: string, message: string, status = 0, isOutcomeUnknown = false) {
     super(message);
     this.code = code;
     this.status = status;
-    this.isOutcomeUnknown =
-      code === 'Unreachable' || code === 'OutcomeUnknown' || (status >= 500 && code !== 'NoLeader' && !hasNoEffect);
+    this.isOutcomeUnknown = isOutcomeUnknown;
   }
 }
 
 export function asFailure(error: unknown): ApiFailure {
   if (error instanceof ApiFailure) return error;
-  return new ApiFailure('Unreachable', 'The service does not respond.');
+  return new ApiFailure('Unreachable', 'The service does not respond.', 0, true);
 }
 
 /** The service's path for one topic, group, subject or call. */
@@ -91,13 +91,12 @@ function failureOf(path: string, response: Response, error: Partial<ErrorBody['e
   const at = details?.['at'];
   // The page gives its own advice on a retry.
   const text = message.replace(` ${ADVICE.requestId}`, '');
-  // A change of several steps, such as adding a node, can also time out halfway.
-  const isOneStep =
-    path.startsWith('/v1/calls/') || details?.['injected'] === true || details?.['reason'] === 'notWritten';
+  const { status } = response;
   return new ApiFailure(
-    code,
+    // The helpers retry a refused write until their time is over, and then report a timeout.
+    details?.['reason'] === 'notWritten' ? 'NotWritten' : code,
     typeof at === 'string' ? `${asSentence(text)} Thrown at ${at}` : text,
-    response.status,
-    isOneStep && ['Timeout', 'Overloaded'].includes(code),
+    status,
+    mayHaveTakenEffect({ path, status, code, details }),
   );
 }

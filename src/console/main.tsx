@@ -1,6 +1,7 @@
 /** Entry point of the live page: shows it, and begins to listen. */
 import { render } from 'preact';
 import { Feed } from './feed.ts';
+import { limitImplicitSubmit } from './implicit-submit.ts';
 import { ignoreRepeatedPresses } from './single-press.ts';
 import { publish } from './store.ts';
 import { keepToken } from './token.ts';
@@ -17,6 +18,7 @@ function takeToken(token: string | null): void {
 
 makeAllTextVisible();
 ignoreRepeatedPresses();
+limitImplicitSubmit();
 const place = document.getElementById('page');
 if (place !== null) render(<App onToken={takeToken} />, place);
 feed.start();

@@ -151,7 +151,7 @@ inBrowser(
       await press(page, 'Write a message');
       await write(page, 'one');
       const refusal = await page.getByRole('form', { name: 'Write a message' }).locator('.failure').innerText();
-      assert.match(refusal, /NOT_ENOUGH_REPLICAS.*The message was not written/);
+      assert.match(refusal, /NotWritten .*NOT_ENOUGH_REPLICAS.*The message was not written/);
       assert.not.match(refusal, 'may have');
     });
   },

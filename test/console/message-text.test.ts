@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { nextBatch, NOTHING_SENT } from '../../src/console/state/load.ts';
-import { hexOf, preview, readHeaders, showValue, defaultForm, visible } from '../../src/console/state/message-text.ts';
+import { hexOf, preview, showValue, defaultForm, visible } from '../../src/console/state/message-text.ts';
 import { inContextOf, jsonForSchema } from '../../src/console/state/schema-text.ts';
 
 const test = suite('messages as text');
@@ -73,13 +73,6 @@ test('the usual form depends on the value', () => {
   assert.equal(controls, ['hex', 'hex', 'hex', 'text', 'text']);
 });
 
-test('headers are read from lines', () => {
-  assert.equal(readHeaders('trace: 1\n\n trace:2:3 \nflag\nurl=a:b'), {
-    headers: { trace: ['1', '2:3'], flag: [''], url: ['a:b'] },
-    headerNames: ['trace', 'trace', 'flag', 'url'],
-  });
-});
-
 test('a load has its rate and size, and no batch is larger than a request', () => {
   const first = nextBatch({ perSecond: 25, size: 30 }, NOTHING_SENT, 100);
   assert.equal(
@@ -98,11 +91,6 @@ test('a load has its rate and size, and no batch is larger than a request', () =
 test('a reference leads to a subject in the same context, unless it names another', () => {
   const found = [inContextOf('a', 'b'), inContextOf(':.team:a', 'b'), inContextOf(':.team:a', ':.other:b')];
   assert.equal(found, ['b', ':.team:b', ':.other:b']);
-});
-
-test("a header's name may have colons", () => {
-  const { headers } = readHeaders('ns:name: v\nns:empty:\nurl:http://a\nnote=a: b');
-  assert.equal(headers, { 'ns:name': ['v'], 'ns:empty': [''], url: ['http://a'], note: ['a: b'] });
 });
 
 test.run();

@@ -42,7 +42,9 @@ inBrowser('writes a message with a key and headers, and shows it', async () => {
     await page.getByLabel('Message key').fill('a');
     await page.getByLabel('To partition').fill('1');
     await page.getByLabel('Value', { exact: true }).fill('{"total":5}');
-    await page.getByLabel('Headers').fill('trace: 7');
+    await press(page, 'Add a header');
+    await page.getByLabel('Header name').fill('trace');
+    await page.getByLabel('Header value').fill('7');
     await press(page, 'Write');
     await page.getByText('Written to partition 1 at offset 0.').waitFor();
     const { leader, isr } = must((await cluster.store().listPartitions('orders'))[1], 'partition 1');

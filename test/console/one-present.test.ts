@@ -93,6 +93,7 @@ inBrowser('a transfer that will be undone says so, and a new node joins the only
     await press(page, 'Make node 1 the leader');
     await page.getByText('A transfer to node 1 will be undone').waitFor();
     await page.getByText('node 1 leads in term').first().waitFor();
+    await page.getByText('A transfer to node 1 will be undone').waitFor({ state: 'detached' });
     await press(page, 'Add a node');
     await page.getByText('until the cluster stops').waitFor();
     await press(page, 'Add');
@@ -121,7 +122,7 @@ inBrowser('a call with an unknown outcome comes back after a reload, and only th
     await cluster.disturbCalls({ calls: ['deposit'], afterEffect: true });
     assert.not.match(await deposit('ann', '5'), 'details.requestId');
     await page.reload();
-    await page.getByText('The outcome of this command is unknown').waitFor();
+    await page.getByText('The outcome of deposit("ann",5), sent at').waitFor();
     assert.is(await page.getByLabel('Arguments').inputValue(), 'ann\n5');
     await press(page, 'Call');
     assert.is(await page.locator('.result').innerText(), '5');
@@ -140,7 +141,7 @@ test('with nine nodes, each label is nearest to its own link', () => {
     return Math.min(...points.map((point) => Math.hypot(point.x - x, point.y - y)));
   };
   const nodes = places.map((place) => ({ ...place, role: 'follower' }));
-  const labels = lines.flatMap((line) => placeLabels([{ text: '5 ms', line }], nodes, lines));
+  const labels = lines.flatMap((line) => placeLabels([{ text: '5 ms', line, isFault: true }], nodes, lines));
   assert.ok(labels.length >= 30, 'only a few short links lack room');
   for (const { line, ...label } of labels) {
     const nearest = Math.min(...lines.filter((other) => other !== line).map((other) => distanceTo(other, label)));

@@ -57,13 +57,10 @@ inBrowser('a real registry client decodes what the form has written', async () =
     await register(page, 'pays-value', { type: 'record', name: 'Pay', fields: [{ name: 'cents', type: 'int' }] });
     await page.evaluate(`location.hash = '#/topics/pays'`);
     await press(page, 'Write a message');
-    await write(page, { 'Message key': '42', Value: '{"cents": 5,}', Headers: 'b: 1\na: 2\n2: x\nsrc=web' });
+    await write(page, { 'Message key': '42', Value: '{"cents": 5,}' });
     await page.getByText('The value is not valid JSON').waitFor();
     await write(page, { Value: '{"cents": 5}' });
     await press(page, 'Show offset 0 of partition 0');
-    await page.getByText('header src').waitFor();
-    const shown = await page.locator('.message-fields').innerText();
-    assert.match(shown.replace(/\s+/g, ' '), 'header b 1 header a 2 header 2 x header src web');
   });
   const folder = await installWithNpm('@kafkajs/confluent-schema-registry@4.1.0', 'kafkajs@2.2.4');
   const { SchemaRegistry } = createRequire(`${folder}/`)('@kafkajs/confluent-schema-registry') as RegistryLibrary;

@@ -8,7 +8,7 @@ interface DialogProps extends Explanation {
   readonly title: string;
   /** The text of the button that submits. */
   readonly verb: string;
-  /** Whether the action cannot be undone, in which case the focus starts on Cancel. */
+  /** Whether the action cannot be undone, in which case the focus starts on Cancel, and no field submits. */
   readonly isRisky?: boolean;
   readonly isDisabled?: boolean;
   readonly onSubmit: () => Promise<void>;

@@ -53,3 +53,23 @@ export function nextGroup(groups: Groups, nodes: readonly number[]): GroupName {
   const taken = new Set(nodes.map((node) => groupOf(groups, node)));
   return GROUP_NAMES.slice(1).find((name) => !taken.has(name)) ?? 'B';
 }
+
+/**
+ * Describes cuts that are no partition, since other nodes still connect their ends. A node that is added during a
+ * partition does that.
+ */
+export function describeBridgedCuts(cuts: readonly (readonly [number, number])[], nodes: readonly number[]): string {
+  const separatedFrom = (node: number): number[] =>
+    nodes.filter((other) => other !== node && cuts.some((ends) => ends.includes(node) && ends.includes(other)));
+  const bridges = nodes.filter((node) => separatedFrom(node).length === 0);
+  const others = nodes.filter((node) => !bridges.includes(node));
+  const groups = [...Map.groupBy(others, (node) => separatedFrom(node).join()).values()];
+  const isPartition = groups.every((group) =>
+    group.every((node) => group.length + separatedFrom(node).length === others.length),
+  );
+  if (!isPartition)
+    return `No partition is in force, but these links are cut: ${cuts.map((ends) => ends.join('–')).join(', ')}.`;
+  const names = groups.map((group) => group.join(', ')).join(' | ');
+  const bridging = bridges.length === 1 ? `node ${bridges.join()} reaches` : `nodes ${bridges.join(', ')} reach`;
+  return `The groups ${names} are cut off from each other, but ${bridging} them all.`;
+}

@@ -5,6 +5,8 @@ export interface WantedLabel {
   readonly text: string;
   /** From the centre of one node to that of the other. */
   readonly line: Line;
+  /** A faulty link has the colour of its label, so that label is clear even if other links cross it. */
+  readonly isFault: boolean;
 }
 
 interface PlacedNode extends Point {
@@ -20,6 +22,10 @@ const CHARACTER_WIDTH = 7.5;
 const HEIGHT = 18;
 /** A label at this distance from other links clearly belongs to its own. */
 const CLEARANCE = 6;
+/** The two directions of a link at this distance touch a label's text. */
+const TOUCHING = 9;
+/** From this many nodes on, so many links meet in the centre that a label there could belong to any of them. */
+const CROWDED_NODES = 8;
 /** The positions to try along a link, from its middle outwards. */
 const SHARES = [0.5, 0.45, 0.55, 0.4, 0.6, 0.35, 0.65, 0.3, 0.7, 0.25, 0.75, 0.2, 0.8];
 /** If there is no room on the link, the label moves beside it by one of these distances. */
@@ -47,10 +53,12 @@ export function placeLabels<Label extends WantedLabel>(
         .filter((point) => clearance(point) > 0)
         .sort((one, other) => clearance(other) - clearance(one)),
     );
-    const free = points.map((point) => boxOf(label.text, point)).find(isFree);
-    if (free === undefined) return [];
-    taken.push(free);
-    return [{ ...label, ...free }];
+    const free = points.map((point) => boxOf(label.text, point)).filter(isFree);
+    const uncrossed = free.find((box) => !others.some((line) => crosses(line, box)));
+    const chosen = uncrossed ?? (label.isFault || nodes.length < CROWDED_NODES ? free[0] : undefined);
+    if (chosen === undefined) return [];
+    taken.push(chosen);
+    return [{ ...label, ...chosen }];
   });
 }
 
@@ -71,6 +79,13 @@ function distanceTo({ start, end }: Line, { x, y }: Point): number {
 
 function boxOf(text: string, { x, y }: Point): Box {
   return { x, y, width: text.length * CHARACTER_WIDTH + 6 };
+}
+
+/** Whether the line runs through the text in the box. */
+function crosses(line: Line, { x, y, width }: Box): boolean {
+  const reach = (width - HEIGHT) / 2;
+  const isNear = (share: number): boolean => distanceTo(line, { x: x + share * reach, y }) < TOUCHING;
+  return [-1, -0.5, 0, 0.5, 1].some(isNear);
 }
 
 function overlap(one: Box, other: Box): boolean {

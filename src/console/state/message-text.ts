@@ -138,22 +138,6 @@ function hexDump(bytes: Uint8Array, most: number): Shown {
   return { text: lines.join('\n'), hasMore: end < bytes.length };
 }
 
-/**
- * Reads `name: value` or `name=value` from each line. A name that occurs more than once has a list of values.
- * A name may have colons if a colon and a blank end it, as in `ns:name: value`.
- */
-export function readHeaders(text: string): { headers: Record<string, string[]>; headerNames: string[] } {
-  const headers = new Map<string, string[]>();
-  const headerNames: string[] = [];
-  for (const line of text.split('\n').filter((each) => each.trim() !== '')) {
-    const end = /^[^=]*?(?=:(\s|$))/.exec(line)?.[0].length ?? /[:=]/.exec(line)?.index ?? line.length;
-    const name = line.slice(0, end).trim();
-    headerNames.push(name);
-    headers.set(name, [...(headers.get(name) ?? []), line.slice(end + 1).trim()]);
-  }
-  return { headers: Object.fromEntries(headers), headerNames };
-}
-
 /** The headers of a message in the order in which they were written. `text` is null if a header has no value. */
 export function headersOf({
   headers,
@@ -166,7 +150,9 @@ export function headersOf({
       name,
       [values].flat().map((text, at) => {
         const raw = [bytes.get(name)].flat()[at];
-        return { name, text: raw === null ? null : text, base64: binaryOf(text, raw ?? undefined) };
+        // The service sends the bytes of all values of a name, even if only one of them is not text.
+        const invalid = text.includes('\ufffd') ? raw : undefined;
+        return { name, text: raw === null ? null : text, base64: binaryOf(text, invalid ?? undefined) };
       }),
     ]),
   );

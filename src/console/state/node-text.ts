@@ -34,8 +34,36 @@ export function leavesNoMajority(dashboard: Pick<DashboardState, 'nodes' | 'link
   return voters.some((node) => node.id === id) && !left.some(canLead);
 }
 
-/** Null unless the option `preferredLeaders` will undo a transfer of the leadership to this node. */
-export function transferNote({ nodes, preferredLeaders }: DashboardState, to: number): string | null {
+/** Whether some node has diverged, and no other running node is known to have the acknowledged state. */
+function isLastSoundNode(dashboard: DashboardState, id: number): boolean {
+  const { nodes, soundNodes } = dashboard;
+  if (soundNodes === undefined || hasDiverged(dashboard, id)) return false;
+  return !nodes.some((node) => node.id !== id && isRunning(node) && soundNodes.includes(node.id));
+}
+
+/** What the cluster loses if this node is killed or paused. Null if there is no reason to ask first. */
+export function riskOfStopping(dashboard: DashboardState, id: number): string | null {
+  const risks = [
+    isLastSoundNode(dashboard, id) && 'This may be the last sound node. Without it, only diverged state can be read.',
+    leavesNoMajority(dashboard, id) && 'The cluster loses its majority without this node.',
+  ];
+  return risks.filter(Boolean).join(' ') || null;
+}
+
+export function canBecomeLeader(dashboard: DashboardState, node: DashboardNode): boolean {
+  return node.id !== dashboard.leader && node.voter && isRunning(node) && !hasDiverged(dashboard, node.id);
+}
+
+/** A transfer of the leadership, with the term and the run of the process in which it was requested. */
+export interface Transfer extends Pick<DashboardState, 'term' | 'startedAt'> {
+  readonly to: number;
+}
+
+/** Null unless the option `preferredLeaders` has yet to undo this transfer. */
+export function transferNote(dashboard: DashboardState, { to, term, startedAt }: Transfer): string | null {
+  const { nodes, preferredLeaders } = dashboard;
+  // The transfer begins the next term, and the move back the one after that.
+  if (dashboard.startedAt !== startedAt || dashboard.term > term + 1) return null;
   const running = nodes.filter((node) => preferredLeaders.includes(node.id) && isRunning(node)).map(({ id }) => id);
   if (running.length === 0 || preferredLeaders.includes(to)) return null;
   return `A transfer to node ${to} will be undone, since the cluster prefers node ${running.join(' or ')} as its leader.`;
@@ -61,4 +89,12 @@ export function nodeToRead(dashboard: DashboardState): number | null {
 
 export function hasDiverged({ reasons }: DashboardState, id: number): boolean {
   return reasons.some(({ reason, names }) => reason === 'divergedNodes' && names.includes(String(id)));
+}
+
+/** Null if the state of this node is not known to be wrong. `id` is null on etcd. */
+export function divergenceNote(dashboard: DashboardState, id: number | null): string | null {
+  const isDiverged =
+    id === null ? dashboard.reasons.some(({ reason }) => reason === 'diverged') : hasDiverged(dashboard, id);
+  if (!isDiverged) return null;
+  return `${id === null ? 'This process' : `Node ${id}`} has diverged, so this state may differ from the acknowledged one.`;
 }

@@ -18,6 +18,8 @@ export interface PageState {
   readonly connection: Connection;
   /** The latest dashboard state from the service. Null before the first. */
   readonly dashboard: DashboardState | null;
+  /** The latest dashboard states, over which the links' rates are measured. The oldest comes first. */
+  readonly recent: readonly DashboardState[];
   /** Keyed by direction. */
   readonly traffic: ReadonlyMap<string, DirectionTraffic>;
   /** The messages to draw now, for the traffic between the last two dashboard states. */
@@ -43,6 +45,7 @@ export type PageEvent =
 export const initialState: PageState = {
   connection: { kind: 'connecting' },
   dashboard: null,
+  recent: [],
   traffic: new Map(),
   drawn: [],
   drawnOverMs: 0,
@@ -55,11 +58,15 @@ export const initialState: PageState = {
 /** The most messages to draw for each direction between two dashboard states. */
 const DRAWN_EACH = 3;
 const LONGEST_DRAWN_MS = 1_000;
+/** An idle leader sends a heartbeat only every 800 ms, so a shorter time would often have no message. */
+const RATE_WINDOW_MS = 2_000;
 
 export function withNews(state: PageState, pageEvent: PageEvent): PageState {
   switch (pageEvent.kind) {
     case 'connection':
       if (pageEvent.connection.kind === 'live' && state.connection.kind === 'live') return state;
+      // What an earlier token has read must not show while the next one is tried.
+      if (pageEvent.connection.kind === 'tokenNeeded') return { ...initialState, connection: pageEvent.connection };
       return { ...state, connection: pageEvent.connection, drawn: [] };
     case 'picture':
       return withDashboard(state, pageEvent.dashboard);
@@ -77,10 +84,12 @@ function withDashboard(state: PageState, dashboard: DashboardState): PageState {
   // After a restart of the service, its counters start again.
   const base = earlier === null || isNewRun || dashboard.upMs < earlier.upMs ? null : earlier;
   if (base !== null && dashboard.at <= base.at) return state;
-  const traffic = trafficBetween(base, dashboard);
+  const recent = base === null ? [] : state.recent.filter(({ at }) => dashboard.at - at <= RATE_WINDOW_MS);
+  const traffic = trafficBetween(base, dashboard, recent[0] ?? base);
   return {
     ...(isNewRun ? withLine(state, restartLine(nextNumber(state), dashboard.startedAt)) : state),
     dashboard,
+    recent: [...recent, dashboard],
     traffic,
     drawn: sampleMessages(traffic.values(), DRAWN_EACH),
     drawnOverMs: base === null ? 0 : Math.min(LONGEST_DRAWN_MS, dashboard.at - base.at),

@@ -6,7 +6,7 @@ import { whole } from './numbers.ts';
 const NOUNS: Readonly<Record<string, readonly [one: string, more: string]>> = {
   stoppedNodes: ['node is stopped', 'nodes are stopped'],
   pausedNodes: ['node is paused', 'nodes are paused'],
-  nodesNotVoting: ['node has no vote yet', 'nodes have no vote yet'],
+  nodesNotVoting: ['node is not a voter', 'nodes are not voters'],
   laggingNodes: ['node lags behind', 'nodes lag behind'],
   unreachableNodes: ['node has no contact with the leader', 'nodes have no contact with the leader'],
   unconnectedLinks: ['link is not connected', 'links are not connected'],

@@ -56,24 +56,34 @@ export function directionKey(from: number, to: number): string {
   return `${from}-${to}`;
 }
 
-/** Keyed by direction. If counters have restarted, as for a new link, they are compared with 0. */
-export function trafficBetween(earlier: DashboardState | null, later: DashboardState): Map<string, DirectionTraffic> {
-  const before = new Map(reportsOf(earlier).map((report) => [directionKey(report.from, report.to), report]));
-  const seconds = earlier === null ? Number.POSITIVE_INFINITY : Math.max(0.001, (later.at - earlier.at) / 1_000);
+/** Keyed by direction. The counts are those since `earlier`, and the rates those since `windowStart`. */
+export function trafficBetween(
+  earlier: DashboardState | null,
+  later: DashboardState,
+  windowStart: DashboardState | null,
+): Map<string, DirectionTraffic> {
+  const seconds = windowStart === null ? Infinity : Math.max(0.001, (later.at - windowStart.at) / 1_000);
+  const previous = reportsOf(earlier);
+  const first = reportsOf(windowStart);
   const traffic = new Map<string, DirectionTraffic>();
   for (const report of reportsOf(later)) {
-    const key = directionKey(report.from, report.to);
-    const known = before.get(key);
-    const base = known === undefined || known.delivered > report.delivered ? null : known;
-    const counts = countsBetween(base, report, earlier === null);
-    traffic.set(key, {
+    const base = findBase(first, report);
+    traffic.set(directionKey(report.from, report.to), {
       report,
       deliveredPerSecond: (report.delivered - (base?.delivered ?? 0)) / seconds,
       droppedPerSecond: Math.max(0, report.dropped - (base?.dropped ?? 0)) / seconds,
-      counts,
+      counts: countsBetween(findBase(previous, report), report, earlier === null),
     });
   }
   return traffic;
+}
+
+/** The earlier report of this direction. Null if its counters have restarted, as for a new link. */
+function findBase(
+  earlier: readonly DirectionReport[],
+  { from, to, delivered }: DirectionReport,
+): DirectionReport | null {
+  return earlier.find((each) => each.from === from && each.to === to && each.delivered <= delivered) ?? null;
 }
 
 /**

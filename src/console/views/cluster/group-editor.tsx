@@ -5,6 +5,7 @@ import type { DashboardState } from '../../../service/live/dashboard-state.ts';
 import {
   assign,
   cutsOf,
+  describeBridgedCuts,
   groupsFrom,
   offeredNames,
   groupLists,
@@ -55,6 +56,16 @@ export function PartitionButton({
   );
 }
 
+function describePresent({ partition, links }: DashboardState, ids: readonly number[]): string {
+  if (partition !== null) return 'These groups are in force.';
+  const cuts = links.filter(({ directions }) => directions.length > 0 && directions.every(({ cut }) => cut));
+  if (cuts.length === 0) return 'All nodes are in one group, so no link will be cut.';
+  return describeBridgedCuts(
+    cuts.map(({ ends }) => ends),
+    ids,
+  );
+}
+
 export function GroupEditor(props: GroupEditorProps): JSX.Element {
   const { groups, onGroups, action } = props;
   const { ids, wanted, inForce, cuts, heals, isChanged } = planOf(props);
@@ -82,8 +93,7 @@ export function GroupEditor(props: GroupEditorProps): JSX.Element {
       <p class="note" role="status">
         {cuts.length > 0 && `Cuts ${cuts.join(', ')}. `}
         {heals.length > 0 && `Heals ${heals.join(', ')}.`}
-        {!isChanged &&
-          (inForce.length > 0 ? 'These groups are in force.' : 'All nodes are in one group, so no link will be cut.')}
+        {!isChanged && describePresent(props.dashboard, ids)}
       </p>
       <div class="actions">
         <PartitionButton {...props} />

@@ -4,7 +4,15 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { post, remove } from '../../api.ts';
 import type { DashboardNode, DashboardState } from '../../../service/live/dashboard-state.ts';
 import { logWindow, type LogWindow } from '../../state/log-window.ts';
-import { leavesNoMajority, roleText, termTone, transferNote } from '../../state/node-text.ts';
+import {
+  canBecomeLeader,
+  hasDiverged,
+  riskOfStopping,
+  roleText,
+  termTone,
+  transferNote,
+  type Transfer,
+} from '../../state/node-text.ts';
 import { whole } from '../../state/numbers.ts';
 import { ActionButton } from '../../components/action-button.tsx';
 import { ConfirmedButton } from '../../components/confirmed-button.tsx';
@@ -21,7 +29,8 @@ const MAJORITY = 'a majority of the nodes to commit the change';
 
 export function Nodes({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
   const action = useAction();
-  const [note, setNote] = useState<string | null>(null);
+  const [transfer, setTransfer] = useState<Transfer | null>(null);
+  const note = transfer === null ? null : transferNote(dashboard, transfer);
   const window = logWindow(dashboard.nodes);
   const scale = `entries ${whole(window.from + 1)} to ${whole(window.to)}`;
   const aside = (
@@ -34,7 +43,14 @@ export function Nodes({ dashboard }: { readonly dashboard: DashboardState }): JS
     <Panel title="Nodes" aside={aside}>
       <ul class="nodes">
         {dashboard.nodes.map((node) => (
-          <NodeRow key={node.id} node={node} dashboard={dashboard} window={window} action={action} onNote={setNote} />
+          <NodeRow
+            key={node.id}
+            node={node}
+            dashboard={dashboard}
+            window={window}
+            action={action}
+            onTransfer={setTransfer}
+          />
         ))}
       </ul>
       {note !== null && (
@@ -77,7 +93,7 @@ interface NodeRowProps {
   readonly dashboard: DashboardState;
   readonly window: LogWindow;
   readonly action: Action;
-  readonly onNote: (note: string | null) => void;
+  readonly onTransfer: (transfer: Transfer | null) => void;
 }
 
 function NodeRow({ node, dashboard, window, ...controls }: NodeRowProps): JSX.Element {
@@ -95,6 +111,7 @@ function NodeRow({ node, dashboard, window, ...controls }: NodeRowProps): JSX.El
             {role !== 'stopped' && !node.voter ? ', no vote' : ''}
             {dashboard.preferredLeaders.includes(id) && <span class="preferred">preferred leader</span>}
           </span>
+          {hasDiverged(dashboard, id) && <strong class="diverged bad">! diverged</strong>}
         </span>
       </div>
       <LogStrip node={node} window={window} />
@@ -116,12 +133,16 @@ function useKeptFocus(): RefObject<HTMLDivElement | null> {
   return box;
 }
 
-function NodeActions({ node, dashboard, action, onNote }: Omit<NodeRowProps, 'window'>): JSX.Element {
+function NodeActions({ node, dashboard, action, onTransfer }: Omit<NodeRowProps, 'window'>): JSX.Element {
   const { id, role, paused } = node;
   const box = useKeptFocus();
-  const request = (verb: string): Promise<void> => {
-    onNote(verb === 'transfer' ? transferNote(dashboard, id) : null);
-    return post(`/v1/nodes/${id}/${verb}`);
+  const request = (verb: string): Promise<void> => post(`/v1/nodes/${id}/${verb}`);
+  const transfer = (): Promise<void> => {
+    onTransfer({ to: id, term: dashboard.term, startedAt: dashboard.startedAt });
+    return request('transfer').catch((error: unknown) => {
+      onTransfer(null);
+      throw error;
+    });
   };
   const button = (text: string, verb = text.toLowerCase()): JSX.Element => (
     <ActionButton
@@ -129,19 +150,20 @@ function NodeActions({ node, dashboard, action, onNote }: Omit<NodeRowProps, 'wi
       text={text}
       label={verb === 'transfer' ? `Make node ${id} the leader` : `${text} node ${id}`}
       isDanger={verb === 'kill'}
-      isDisabled={verb === 'transfer' && (id === dashboard.leader || paused)}
+      isDisabled={verb === 'transfer' && !canBecomeLeader(dashboard, node)}
       waitsFor={`node ${id}`}
       action={action}
-      request={() => request(verb)}
+      request={verb === 'transfer' ? transfer : () => request(verb)}
     />
   );
-  const askingForMajority = (text: 'Kill' | 'Pause'): JSX.Element =>
-    leavesNoMajority(dashboard, id) ? (
+  const risk = riskOfStopping(dashboard, id);
+  const stopButton = (text: 'Kill' | 'Pause'): JSX.Element =>
+    risk !== null ? (
       <ConfirmedButton
         key={text}
         verb={text}
         object={`node ${id}`}
-        risk="The cluster loses its majority without this node."
+        risk={risk}
         onConfirm={() => request(text.toLowerCase())}
       />
     ) : (
@@ -168,8 +190,8 @@ function NodeActions({ node, dashboard, action, onNote }: Omit<NodeRowProps, 'wi
   }
   return (
     <div class="actions" ref={box}>
-      {askingForMajority('Kill')}
-      {paused ? button('Resume') : askingForMajority('Pause')}
+      {stopButton('Kill')}
+      {paused ? button('Resume') : stopButton('Pause')}
       {button('Make leader', 'transfer')}
       {removal}
     </div>

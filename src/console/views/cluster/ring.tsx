@@ -7,7 +7,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import type { DirectionReport } from '../../../index.ts';
 import type { DashboardLink, DashboardNode, DashboardState } from '../../../service/live/dashboard-state.ts';
 import { groupOf, isSplit, type Groups } from '../../state/groups.ts';
-import { roleText, termTone } from '../../state/node-text.ts';
+import { hasDiverged, roleText, termTone } from '../../state/node-text.ts';
 import { directionLine, placeNodes, pointOn, RING, rolePlace, type Line, type Point } from '../../state/ring.ts';
 import { placeLabels } from '../../state/link-labels.ts';
 import { isFaulty, linkLabel, type Selection } from '../../state/link-text.ts';
@@ -77,7 +77,7 @@ export function Ring({ dashboard, selection, groups, onSelect, onGroups, childre
               key={node.id}
               node={node}
               place={places.get(node.id) ?? { x: 0, y: 0 }}
-              leads={node.id === dashboard.leader}
+              dashboard={dashboard}
               group={split ? groupOf(groups, node.id) : null}
             />
           ))}
@@ -107,8 +107,13 @@ function RegionLegend({
   );
 }
 
-function ringText({ nodes, links }: DashboardState): string {
-  const texts = nodes.map((node) => `node ${node.id} ${roleText(node)} in term ${node.term}`);
+function captionOf(dashboard: DashboardState, node: DashboardNode): string {
+  return hasDiverged(dashboard, node.id) ? `${roleText(node)}, diverged` : roleText(node);
+}
+
+function ringText(dashboard: DashboardState): string {
+  const { nodes, links } = dashboard;
+  const texts = nodes.map((node) => `node ${node.id} ${captionOf(dashboard, node)} in term ${node.term}`);
   const faulty = links
     .filter(({ state }) => state !== 'connected')
     .map(({ ends, state }) => `link ${ends.join('–')} ${state}`);
@@ -130,7 +135,12 @@ function RegionArea({
 
 /** At most one label for each link. Those of faults get their room first. */
 function LinkLabels({ dashboard, places }: Pick<LinkLinesProps, 'places'> & Pick<RingProps, 'dashboard'>): JSX.Element {
-  const nodes = dashboard.nodes.map((node) => ({ x: 0, y: 0, ...places.get(node.id), role: roleText(node) }));
+  const nodes = dashboard.nodes.map((node) => ({
+    x: 0,
+    y: 0,
+    ...places.get(node.id),
+    role: captionOf(dashboard, node),
+  }));
   const links = dashboard.links.flatMap(({ ends, directions }) => {
     const [start, end] = ends.map((id) => places.get(id));
     const text = linkLabel(directions);
@@ -214,16 +224,18 @@ function cross({ x, y }: Point): string {
 interface NodeMarkProps {
   readonly node: DashboardNode;
   readonly place: Point;
-  readonly leads: boolean;
+  readonly dashboard: DashboardState;
   /** The node's network partition group. Null if all nodes are in one. */
   readonly group: string | null;
 }
 
-function NodeMark({ node, place: { x, y }, leads, group }: NodeMarkProps): JSX.Element {
+function NodeMark({ node, place: { x, y }, dashboard, group }: NodeMarkProps): JSX.Element {
   const { nodeRadius } = RING;
+  const leads = node.id === dashboard.leader;
+  const diverged = hasDiverged(dashboard, node.id) ? 'diverged' : '';
   const kind = node.role === 'stopped' ? 'stopped' : node.paused ? 'paused' : '';
   return (
-    <g class={`mark-node term-${termTone(node.term)} ${kind} ${leads ? 'leads' : ''}`}>
+    <g class={`mark-node term-${termTone(node.term)} ${kind} ${diverged} ${leads ? 'leads' : ''}`}>
       {leads && <circle cx={x} cy={y} r={nodeRadius + 4} class="halo" />}
       <circle cx={x} cy={y} r={nodeRadius} class="disc" />
       <text x={x} y={y + 1} class="mark-id">
@@ -233,7 +245,7 @@ function NodeMark({ node, place: { x, y }, leads, group }: NodeMarkProps): JSX.E
         t{node.term}
       </text>
       <text x={x} y={rolePlace({ x, y }).y + 4} class="mark-role">
-        {roleText(node)}
+        {captionOf(dashboard, node)}
       </text>
       {group !== null && (
         <text x={x + nodeRadius - 2} y={y - nodeRadius + 6} class="mark-group">

@@ -13,14 +13,16 @@ import { usePolled } from '../../components/polling.ts';
 import { ViewHead } from '../../components/view.tsx';
 import { prepareToGo } from '../../location.ts';
 import { known, whole } from '../../state/numbers.ts';
+import { describeHeldTopics } from '../../state/open-transactions.ts';
 import { GroupState, Lag } from './groups.tsx';
 import { Rebalances } from './rebalances.tsx';
 import { ResetOffsets } from './reset-offsets.tsx';
 import type { DeletedLag } from '../../../service/results/deleted-lag.ts';
+import type { LastStable } from '../../../service/results/last-stable.ts';
 
 interface ServedGroup extends DeletedLag {
   readonly group: Omit<GroupDescription, 'members'> & { readonly members: readonly DecodedMember[] };
-  readonly partitions: readonly (GroupPartition & DeletedLag)[];
+  readonly partitions: readonly (GroupPartition & DeletedLag & LastStable)[];
   readonly lag: number | null;
   readonly waiting: number | null;
 }
@@ -63,7 +65,6 @@ function factsOf({ group, lag, deletedLag, waiting }: ServedGroup): ([string, JS
 }
 
 function GroupActions({ group: { groupId, members }, partitions }: ServedGroup): JSX.Element {
-  const topics = [...new Set(partitions.map(({ topic }) => topic))];
   return (
     <>
       {useAbilities().brokers > 0 && (
@@ -72,7 +73,7 @@ function GroupActions({ group: { groupId, members }, partitions }: ServedGroup):
           dialog={(onClose) => (
             <ResetOffsets
               groupId={groupId}
-              topics={topics}
+              partitions={partitions}
               hasOffsets={partitions.some(({ offset }) => offset !== null)}
               members={members.length}
               onClose={onClose}
@@ -96,6 +97,7 @@ function GroupActions({ group: { groupId, members }, partitions }: ServedGroup):
 
 function Offsets({ group, partitions }: ServedGroup): JSX.Element {
   const isShared = group.type === 'share';
+  const heldBack = describeHeldTopics(partitions);
   return (
     <Panel title="Offsets">
       <Listing
@@ -121,6 +123,11 @@ function Offsets({ group, partitions }: ServedGroup): JSX.Element {
           },
         ]}
       />
+      {heldBack !== null && (
+        <p class="banner sentence" role="status">
+          {heldBack} A consumer with read_committed waits there, so its lag cannot fall to 0.
+        </p>
+      )}
     </Panel>
   );
 }

@@ -11,7 +11,9 @@ import { usePolled } from '../../components/polling.ts';
 import { Table } from '../../components/table.tsx';
 import { known, plural, whole } from '../../state/numbers.ts';
 import { FIRST_RESET, resetOf, TARGETS, type ResetForm } from '../../state/offset-reset.ts';
+import { describeHeldTopics, skippedBy, type HeldPartition } from '../../state/open-transactions.ts';
 import { searchOf } from '../../state/route.ts';
+import { useTopicOffsets } from '../topics/topic-offsets.ts';
 
 const PREVIEW_ROWS = 200;
 /** The longest page that the service sends. */
@@ -19,14 +21,14 @@ const OFFERED_TOPICS = 200;
 
 interface ResetOffsetsProps {
   readonly groupId: string;
-  /** The topics that the group reads. */
-  readonly topics: readonly string[];
+  /** The partitions that the group reads. */
+  readonly partitions: readonly HeldPartition[];
   readonly hasOffsets: boolean;
   readonly members: number;
   readonly onClose: () => void;
 }
 
-export function ResetOffsets({ groupId, topics, hasOffsets, members, onClose }: ResetOffsetsProps): JSX.Element {
+export function ResetOffsets({ groupId, partitions, hasOffsets, members, onClose }: ResetOffsetsProps): JSX.Element {
   const [form, setForm] = useState(FIRST_RESET);
   const field = (name: keyof ResetForm): { value: string; onValue: (value: string) => void } => ({
     value: form[name],
@@ -36,10 +38,12 @@ export function ResetOffsets({ groupId, topics, hasOffsets, members, onClose }: 
   const reset = members === 0 ? resetOf(form, hasOffsets) : null;
   const body = { ...reset, validateOnly: true };
   const { value: moved, failure, isCurrent } = usePolled<MovedOffset[]>(reset === null ? null : path, { body });
+  const topics = [...new Set(partitions.map(({ topic }) => topic))];
   return (
     <Dialog
       title={`Reset the offsets of ${groupId}`}
       verb="Reset"
+      isRisky
       isDisabled={!isCurrent || failure !== null}
       onSubmit={() => post(path, { ...reset })}
       onClose={onClose}
@@ -60,7 +64,12 @@ export function ResetOffsets({ groupId, topics, hasOffsets, members, onClose }: 
         </p>
       )}
       <FailureNote failure={failure} />
-      {moved !== null && failure === null && <Preview moved={moved} isCurrent={isCurrent} />}
+      {moved !== null && failure === null && (
+        <>
+          <Preview moved={moved} isCurrent={isCurrent} />
+          <SkippedNote moved={moved} chosen={form.topic} own={partitions} />
+        </>
+      )}
     </Dialog>
   );
 }
@@ -79,7 +88,7 @@ function TopicChoice({ own, hasOffsets, value, onValue }: TopicChoiceProps): JSX
   const { value: page, isCurrent } = usePolled<BrowsePage<{ name: string }>>(path, { isPaused: true });
   const { total = 0, rows = [] } = page ?? {};
   const names = [...new Set([...own, ...rows.map(({ name }) => name), value])].filter((name) => name !== '');
-  const first = ['', hasOffsets ? 'all with offsets' : 'choose one'] as const;
+  const first = ['', hasOffsets ? 'every topic with offsets' : 'choose one'] as const;
   const isCut = total > rows.length;
   return (
     <>
@@ -128,5 +137,24 @@ function Preview({ moved, isCurrent }: { moved: readonly MovedOffset[]; isCurren
         </button>
       )}
     </>
+  );
+}
+
+interface SkippedNoteProps {
+  readonly moved: readonly MovedOffset[];
+  /** The chosen topic, which the group need not read yet. '' stands for its own. */
+  readonly chosen: string;
+  readonly own: readonly HeldPartition[];
+}
+
+function SkippedNote({ moved, chosen, own }: SkippedNoteProps): JSX.Element | null {
+  const offsets = useTopicOffsets(chosen === '' ? null : chosen);
+  const partitions = offsets?.map((each) => ({ ...each, topic: chosen })) ?? own;
+  const heldBack = describeHeldTopics(skippedBy(moved, partitions));
+  if (heldBack === null) return null;
+  return (
+    <p class="banner sentence" role="status">
+      {heldBack} This reset skips messages that consumers with read_committed have not received.
+    </p>
   );
 }

@@ -7,10 +7,12 @@ import { useAbilities } from '../../abilities.ts';
 import { pathOf, read } from '../../api.ts';
 import { useAction } from '../../components/action.ts';
 import { SelectField, TextField } from '../../components/fields.tsx';
+import { useKeptState } from '../../components/kept-state.ts';
 import { FailureNote, Panel } from '../../components/panel.tsx';
 import { usePolled } from '../../components/polling.ts';
 import { ArgumentFields, argumentsIn, type ArgumentTexts } from './argument-fields.tsx';
-import { findAnyOpenCommand, findOpenRequestId, sendCommand } from './open-commands.ts';
+import { OpenCommandNotes } from './open-command-notes.tsx';
+import { findOpenCommand, forgetCommand, listOpenCommands, sendCommand, type OpenCommand } from './open-commands.ts';
 import { preview } from '../../state/message-text.ts';
 import { ActionNotes } from '../../components/action-notes.tsx';
 import { usePageState } from '../../store.ts';
@@ -18,8 +20,7 @@ import { usePageState } from '../../store.ts';
 /** A longer text would freeze the page. */
 const MAX_RESULT_LENGTH = 100_000;
 
-const RETRY_ADVICE =
-  'Press Call again within ten minutes: the form keeps the request id, so the command takes effect only once.';
+const IF_UNKNOWN = 'The command may have taken effect.';
 const MAX_NAME_LENGTH = 200;
 
 /** Such as `deposit("ann", 50)`. Only the name while the arguments cannot be read. */
@@ -60,8 +61,24 @@ function ResultView({
   );
 }
 
-function OpenCommandNote({ openId }: { readonly openId: string | null }): JSX.Element | null {
-  return openId === null ? null : <p class="banner">The outcome of this command is unknown. {RETRY_ADVICE}</p>;
+interface Draft {
+  readonly name: string;
+  readonly texts: ArgumentTexts;
+  readonly requestId: string;
+}
+
+/** The form begins with the latest command whose outcome is unknown, if there is one. */
+function draftOf(command: OpenCommand | undefined): Draft {
+  const { call = '', name = '', texts = [], requestId = '' } = command ?? {};
+  // The same call can be open under several request ids, of which an empty field stands for the latest.
+  return { name, texts: new Map(texts), requestId: findOpenCommand(call, '') === command ? '' : requestId };
+}
+
+function choicesOf(commands: readonly string[], queries: readonly string[]): (readonly [name: string, text: string])[] {
+  return [
+    ...commands.map((each) => [each, `${each} (command)`] as const),
+    ...queries.map((each) => [each, `${each} (query)`] as const),
+  ];
 }
 
 export function CallForm(): JSX.Element {
@@ -69,22 +86,19 @@ export function CallForm(): JSX.Element {
   const { mayChange } = useAbilities();
   const startedAt = usePageState().dashboard?.startedAt;
   const { value: list, failure } = usePolled<CallList>('/v1/calls?consistency=local');
-  const [open] = useState(findAnyOpenCommand);
-  const [chosen, setChosen] = useState(open.name);
-  const [texts, setTexts] = useState<ArgumentTexts>(new Map(open.texts));
-  const [requestId, setRequestId] = useState('');
+  const [draft, setDraft] = useKeptState('call', draftOf(listOpenCommands().at(-1)));
+  const setter = (field: 'name' | 'requestId') => (text: string) => setDraft((was) => ({ ...was, [field]: text }));
+  const { texts, requestId } = draft;
   const [result, setResult] = useState<Result | null>(null);
   const { commands = [], queries = [], args } = list ?? {};
-  const choices = [
-    ...(mayChange ? commands : []).map((each) => [each, `${each} (command)`] as const),
-    ...queries.map((each) => [each, `${each} (query)`] as const),
-  ];
-  const [name = ''] = choices.find(([each]) => each === chosen) ?? choices[0] ?? [];
+  const choices = choicesOf(mayChange ? commands : [], queries);
+  const [name = ''] = choices.find(([each]) => each === draft.name) ?? choices[0] ?? [];
   const declared = declaredFor(name, args);
   const call = callText(name, () => argumentsIn(texts, declared));
   const title = preview(call, MAX_NAME_LENGTH);
   const isCommand = commands.includes(name);
-  const openId = findOpenRequestId(call);
+  const open = findOpenCommand(call, requestId);
+  const usualId = open?.requestId ?? 'optional';
   const send = async (id: string): Promise<void> => {
     setResult(null);
     const body = { args: argumentsIn(texts, declared), ...(id !== '' && { requestId: id }) };
@@ -92,28 +106,30 @@ export function CallForm(): JSX.Element {
     setResult({ call: title, json, startedAt });
   };
   const submit = (): Promise<void> =>
-    isCommand ? sendCommand(call, { name, requestId, texts: [...texts] }, send) : send(requestId);
+    isCommand ? sendCommand({ call, name, requestId, texts: [...texts] }, send) : send(requestId);
+  const dismiss = (command: OpenCommand): void => {
+    forgetCommand(command);
+    setter('requestId')(command === open ? '' : requestId);
+  };
   return (
     <Panel title="Call" aside={<span class="note">each argument is JSON, or else a string</span>}>
       <form
         class="stack"
         onSubmit={(event) => {
           event.preventDefault();
-          void action.run(title, submit, {
-            ifUnknown: isCommand ? RETRY_ADVICE : '',
-          });
+          void action.run(title, submit, { ifUnknown: isCommand ? IF_UNKNOWN : '' });
         }}
       >
         <div class="fields">
-          <SelectField name="Command or query" value={name} choices={choices} onValue={setChosen} />
+          <SelectField name="Command or query" value={name} choices={choices} onValue={setter('name')} />
           {mayChange && (
-            <TextField name="Request id" example={openId ?? 'optional'} value={requestId} onValue={setRequestId} />
+            <TextField name="Request id" example={usualId} value={requestId} onValue={setter('requestId')} />
           )}
         </div>
         <ArgumentFields
           declared={declared}
           texts={texts}
-          onText={(key, text) => setTexts((before) => new Map(before).set(key, text))}
+          onText={(key, text) => setDraft((before) => ({ ...before, texts: new Map(before.texts).set(key, text) }))}
         />
         <div class="actions">
           <button type="submit" class="primary" disabled={name === ''} aria-busy={action.isBusy(title)}>
@@ -122,8 +138,8 @@ export function CallForm(): JSX.Element {
         </div>
       </form>
       <FailureNote failure={failure} />
-      {action.attempts.length === 0 && <OpenCommandNote openId={openId} />}
       <ActionNotes attempts={action.attempts} />
+      <OpenCommandNotes current={open} onFill={(command) => setDraft(draftOf(command))} onDismiss={dismiss} />
       <ResultView result={result} startedAt={startedAt} />
     </Panel>
   );

@@ -8,7 +8,7 @@ import { SelectField } from '../../components/fields.tsx';
 import { FailureNote, Panel } from '../../components/panel.tsx';
 import { usePolled, type Polled } from '../../components/polling.ts';
 import { useSlashKey } from '../../components/search.tsx';
-import { hasDiverged, nodeToRead } from '../../state/node-text.ts';
+import { divergenceNote, hasDiverged, nodeToRead } from '../../state/node-text.ts';
 import { whole } from '../../state/numbers.ts';
 import { searchOf } from '../../state/route.ts';
 
@@ -47,11 +47,24 @@ export function StatePanel({ dashboard }: { readonly dashboard: DashboardState }
           Node {node} is {obstacle}, so its state cannot be read.
         </p>
       )}
-      <div hidden={obstacle !== null}>
+      <div class="stack" hidden={obstacle !== null}>
+        <DivergenceNote dashboard={dashboard} node={node} />
         <Branch path={ROOT} node={obstacle === null ? node : null} name="the state" />
       </div>
     </Panel>
   );
+}
+
+/** `node`: '' on etcd. */
+function DivergenceNote({
+  dashboard,
+  node,
+}: {
+  readonly dashboard: DashboardState;
+  readonly node: string;
+}): JSX.Element | null {
+  const note = divergenceNote(dashboard, node === '' ? null : Number(node));
+  return note === null ? null : <p class="banner bad">{note}</p>;
 }
 
 interface Position {

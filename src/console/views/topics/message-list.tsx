@@ -2,7 +2,6 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { describeHeldBack } from '../../../base/text/held-back.ts';
-import type { PartitionOffsets } from '../../../index.ts';
 import type { ServedMessage } from '../../../service/results/served-messages.ts';
 import { pathOf, type WithHeaders } from '../../api.ts';
 import { FailureNote } from '../../components/panel.tsx';
@@ -14,6 +13,7 @@ import { keyOf, lacksSchema, preview, valueOf, type Expected, type Field } from 
 import { moment, plural, whole } from '../../state/numbers.ts';
 import { Hex } from './hex.tsx';
 import { MessageView } from './message-view.tsx';
+import { useTopicOffsets } from './topic-offsets.ts';
 import { useTopicSubjects, type TopicSubjects } from './topic-subjects.ts';
 import { inOrder, placeOf, withArrivals } from '../../state/message-order.ts';
 import { useArrivals } from './arrivals.ts';
@@ -44,7 +44,7 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
   const expected = expectedOf(subjects, value?.body ?? []);
   const isOpen = (message: ServedMessage): boolean => placeOf(message) === open;
   const view = (listed?: ServedMessage): JSX.Element => (
-    <MessageView key={open} path={path} place={open} listed={listed} expected={expected} />
+    <MessageView key={open} topic={topic} place={open} listed={listed} expected={expected} />
   );
   if (value === null)
     return failure === null ? <p class="none loading">Loading…</p> : <FailureNote failure={failure} />;
@@ -77,10 +77,9 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
 /** What open transactions hide in the selected partitions. Null if nothing, and undefined until that is known. */
 function useHeldBack(topic: string, isPaused: boolean): string | null | undefined {
   const { partition: selected = '' } = useQuery();
-  const path = `${pathOf('topics', topic)}/offsets?partial=true`;
-  const { value, isCurrent } = usePolled<PartitionOffsets[]>(path, { isPaused });
-  if (!isCurrent) return undefined;
-  return describeHeldBack(value?.filter(({ partition }) => selected === '' || partition === Number(selected)) ?? []);
+  const offsets = useTopicOffsets(topic, isPaused);
+  if (offsets === null) return undefined;
+  return describeHeldBack(offsets.filter(({ partition }) => selected === '' || partition === Number(selected)));
 }
 
 /** Stands below the rows, which it would otherwise move with every transaction. */

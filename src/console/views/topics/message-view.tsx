@@ -2,6 +2,7 @@
 import { Fragment, type JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { ServedMessage } from '../../../service/results/served-messages.ts';
+import { pathOf } from '../../api.ts';
 import { CopyButton } from '../../components/copy-button.tsx';
 import { FailureNote } from '../../components/panel.tsx';
 import { usePolled } from '../../components/polling.ts';
@@ -18,9 +19,11 @@ import {
   type Form,
 } from '../../state/message-text.ts';
 import { plural, timeInFull, whole } from '../../state/numbers.ts';
+import { whyMissing } from '../../state/open-transactions.ts';
 import { searchOf } from '../../state/route.ts';
 import { formatName } from '../../state/schema-text.ts';
 import { Hex } from './hex.tsx';
+import { useTopicOffsets } from './topic-offsets.ts';
 
 /** The characters shown at first, since a browser takes long to lay out more. */
 const FIRST_LENGTH = 20_000;
@@ -35,8 +38,7 @@ const FORMS: readonly (readonly [form: Form, name: string])[] = [
 ];
 
 interface MessageViewProps {
-  /** The service's path for the topic's messages. */
-  readonly path: string;
+  readonly topic: string;
   /** The partition and the offset, such as `2-17`. */
   readonly place: string;
   /** The list has only the beginning of long messages. Undefined if it does not have this one. */
@@ -49,12 +51,14 @@ interface PartProps {
   readonly expected: Expected;
 }
 
-export function MessageView({ path, place, listed, expected }: MessageViewProps): JSX.Element {
+export function MessageView({ topic, place, listed, expected }: MessageViewProps): JSX.Element {
   const [partition = '', offset = ''] = place.split('-');
+  const path = `${pathOf('topics', topic)}/messages`;
   const alone = `${path}${searchOf({ partition, offset, limit: '1', as: 'schema', asShown: 'true' })}`;
   const isWhole = listed !== undefined && listed.cut !== true;
   const { value: found, failure } = usePolled<ServedMessage[]>(isWhole ? null : alone, { isPaused: true });
   const message = found?.find((each) => each.offset === Number(offset)) ?? listed;
+  const offsets = useTopicOffsets(message === undefined && found !== null ? topic : null, true);
   const title = `Offset ${whole(Number(offset))} of partition ${partition}`;
   return (
     <section class="editor message" aria-label={title}>
@@ -68,7 +72,7 @@ export function MessageView({ path, place, listed, expected }: MessageViewProps)
         </button>
       </div>
       <FailureNote failure={failure} />
-      {message === undefined && found !== null && <p class="note">The topic does not have this message.</p>}
+      {offsets !== null && <p class="note sentence">{whyMissing(offsets, Number(partition), Number(offset))}</p>}
       {message !== undefined && <Content message={message} expected={expected} />}
     </section>
   );
@@ -132,6 +136,7 @@ function Decoding({ decoded, reason, isPlain }: DecodingProps): JSX.Element | nu
   return (
     <p class="note">
       {formatName(decoded.schemaType)}, schema {decoded.schemaId}
+      {decoded.messageType !== undefined && `, type ${decoded.messageType}`}
     </p>
   );
 }

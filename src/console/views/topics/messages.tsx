@@ -5,11 +5,11 @@ import { useKeptState } from '../../components/kept-state.ts';
 import { LoadForm } from './load-form.tsx';
 import { MessageList } from './message-list.tsx';
 import { MessageSearch } from './message-search.tsx';
-import { SendForm } from './send-form.tsx';
+import { SendForm, type ShownTopic } from './send-form.tsx';
 
-export function Messages({ topic, partitions }: { readonly topic: string; readonly partitions: number }): JSX.Element {
+export function Messages({ topic, topicId, partitions }: ShownTopic): JSX.Element {
   const { mayChange } = useAbilities();
-  const [isWriting, setWriting] = useKeptState(`writing ${topic}`, false);
+  const [isWriting, setWriting] = useKeptState(`writing ${topicId}`, false);
   return (
     <div class="messages">
       <div class="panel">
@@ -29,7 +29,7 @@ export function Messages({ topic, partitions }: { readonly topic: string; readon
       </div>
       {isWriting && (
         <div class="writing">
-          <SendForm topic={topic} partitions={partitions} />
+          <SendForm topic={topic} topicId={topicId} partitions={partitions} />
           <LoadForm topic={topic} />
         </div>
       )}

@@ -9,9 +9,10 @@ import { useAction } from '../../components/action.ts';
 import { Checkbox, NumberField, SelectField, TextField } from '../../components/fields.tsx';
 import { useKeptState } from '../../components/kept-state.ts';
 import { usePolled } from '../../components/polling.ts';
-import { readHeaders } from '../../state/message-text.ts';
+import { headerFields, type HeaderRow } from '../../state/header-rows.ts';
 import { whole } from '../../state/numbers.ts';
 import { searchOf } from '../../state/route.ts';
+import { HeaderFields } from './header-fields.tsx';
 import { MessagePath } from './message-path.tsx';
 import { useTopicSubjects, type TopicSubjects } from './topic-subjects.ts';
 import type { ServedMessage } from '../../../service/results/served-messages.ts';
@@ -19,7 +20,7 @@ import { messageQuery } from '../../state/message-query.ts';
 import { jsonForSchema, messageTypesIn } from '../../state/schema-text.ts';
 import { ActionNotes } from '../../components/action-notes.tsx';
 
-const EMPTY_DRAFT = { key: '', value: '', headers: '', partition: '', partitioner: 'java', messageType: '' };
+const EMPTY_DRAFT = { key: '', value: '', partition: '', partitioner: 'java', messageType: '' };
 const PARTS = ['value', 'key'] as const;
 
 const PARTITIONERS = [
@@ -39,7 +40,7 @@ async function textFor(part: keyof TopicSubjects, typed: string, subject: string
 }
 
 async function bodyOf(
-  { key, value, headers, partition, partitioner, messageType }: typeof EMPTY_DRAFT,
+  { key, value, headers, partition, partitioner, messageType }: typeof EMPTY_DRAFT & { headers: readonly HeaderRow[] },
   subjects: TopicSubjects,
   isTombstone: boolean,
 ): Promise<object> {
@@ -50,7 +51,7 @@ async function bodyOf(
     ...(key !== '' && { key: await textFor('key', key, subjects.key) }),
     ...(key !== '' && subjects.key !== '' && { keySubject: subjects.key }),
     ...(partition !== '' && { partition: Number(partition) }),
-    ...readHeaders(headers),
+    ...headerFields(headers),
     partitioner,
     mustExist: true,
   };
@@ -84,18 +85,26 @@ interface Written extends TracedMessage {
   readonly key: string;
 }
 
-export function SendForm({ topic, partitions }: { readonly topic: string; readonly partitions: number }): JSX.Element {
+export interface ShownTopic {
+  readonly topic: string;
+  /** Drafts are kept under the id, so that a new topic of the same name does not get them. */
+  readonly topicId: string;
+  readonly partitions: number;
+}
+
+export function SendForm({ topic, topicId, partitions }: ShownTopic): JSX.Element {
   const action = useAction();
   const form = useRef<HTMLFormElement>(null);
-  const [draft, setDraft] = useKeptState(`draft ${topic}`, EMPTY_DRAFT);
+  const [draft, setDraft] = useKeptState(`draft ${topicId}`, EMPTY_DRAFT);
   const { key, partition } = draft;
   const field = (name: keyof typeof draft): { value: string; onValue: (text: string) => void } => ({
     value: draft[name],
     onValue: (text) => setDraft((was) => ({ ...was, [name]: text })),
   });
-  const [isTombstone, setTombstone] = useKeptState(`tombstone ${topic}`, false);
+  const [isTombstone, setTombstone] = useKeptState(`tombstone ${topicId}`, false);
+  const [headers, setHeaders] = useKeptState<readonly HeaderRow[]>(`headers ${topicId}`, []);
   const usual = useTopicSubjects(topic);
-  const [chosen, setChosen] = useKeptState<Partial<TopicSubjects>>(`subjects ${topic}`, {});
+  const [chosen, setChosen] = useKeptState<Partial<TopicSubjects>>(`subjects ${topicId}`, {});
   const types = useMessageTypes(chosen.value ?? usual.subjects.value);
   const messageType = types.includes(draft.messageType) ? draft.messageType : '';
   const [traced, setTraced] = useState<Written | null>(null);
@@ -103,7 +112,7 @@ export function SendForm({ topic, partitions }: { readonly topic: string; readon
   useEffect(() => form.current?.querySelector('input')?.focus(), []);
   const send = async (): Promise<void> => {
     setTraced(null);
-    const body = await bodyOf({ ...draft, messageType }, { ...(await usual.read()), ...chosen }, isTombstone);
+    const body = await bodyOf({ ...draft, messageType, headers }, { ...(await usual.read()), ...chosen }, isTombstone);
     setTraced({ ...(await write({ topic, partitions, turn }, body)), key });
   };
   return (
@@ -140,7 +149,7 @@ export function SendForm({ topic, partitions }: { readonly topic: string; readon
         />
       )}
       <MessageTypeField types={types} {...field('messageType')} value={messageType} />
-      <TextField name="Headers" kind="lines" example="trace: 1" {...field('headers')} />
+      <HeaderFields rows={headers} onRows={setHeaders} />
       <div class="actions">
         <button type="submit" class="primary" aria-busy={action.isBusy()}>
           Write

@@ -54,7 +54,7 @@ export function TopicView({ topic, tab }: TopicProps & { readonly tab: string | 
             tabs={tabs.map((each) => [each.name, { view: 'topics', name: topic, tab: each.tab }])}
             current={current.name}
           />
-          <current.Content key={row.id} topic={topic} partitions={row.partitions} />
+          <current.Content key={row.id} topic={topic} topicId={row.id ?? topic} partitions={row.partitions} />
         </>
       )}
     </>
