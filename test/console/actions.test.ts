@@ -74,7 +74,7 @@ inBrowser('a double click and a retry each deposit once, and the result names it
     await page.getByText('Press Call again').waitFor();
     await page.reload();
     await fillDeposit(page, 'bob');
-    await page.getByText('The outcome of this command is unknown').waitFor();
+    await page.getByText('is unknown. Press Call again').waitFor();
     assert.is(await page.getByLabel('Request id').getAttribute('placeholder'), ids[1]);
     await press(page, 'Call');
     assert.is(await result.locator('pre').innerText(), '50');

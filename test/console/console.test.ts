@@ -60,7 +60,7 @@ inBrowser('creates a topic by the keyboard alone, and shows the error if that fa
     await page.keyboard.type('orders\n');
     await page.getByRole('alert').filter({ hasText: 'TopicExists' }).waitFor();
     await page.keyboard.type('.new');
-    for (const key of ['Tab', '5', 'Tab', 'Tab', 'Space', 'Tab', 'Tab', 'Enter']) await page.keyboard.press(key);
+    for (const key of ['Tab', '5', 'Tab', 'Tab', 'Space', 'Shift+Tab', 'Enter']) await page.keyboard.press(key);
     await heading(page, 'orders.new').waitFor();
     const { numPartitions, replicationFactor, config } = must(await cluster.store().getTopic('orders.new'), 'a topic');
     assert.equal([numPartitions, replicationFactor, config.extra], [5, 2, { 'cleanup.policy': 'compact' }]);
