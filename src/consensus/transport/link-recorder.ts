@@ -20,9 +20,10 @@ export const KEPT_ITEMS = 2 ** 14;
 const Header = { watchers: 0, heartbeatWatchers: 1, end: 2, length: 4 } as const;
 const NUMBERS_OFFSET = (Header.length + KEPT_ITEMS) * Int32Array.BYTES_PER_ELEMENT;
 
-/** Its pages take no memory until somebody watches. */
+/** V8 maps a growable buffer from the system, so its pages take no memory until somebody watches. */
 export function createLinkMemory(): SharedArrayBuffer {
-  return new SharedArrayBuffer(NUMBERS_OFFSET + KEPT_ITEMS * NUMBERS_PER_ITEM * Float64Array.BYTES_PER_ELEMENT);
+  const bytes = NUMBERS_OFFSET + KEPT_ITEMS * NUMBERS_PER_ITEM * Float64Array.BYTES_PER_ELEMENT;
+  return new SharedArrayBuffer(bytes, { maxByteLength: bytes });
 }
 
 export class LinkRecorder {

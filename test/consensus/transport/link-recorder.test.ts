@@ -121,4 +121,10 @@ test('an item whose thread has ended halfway is skipped after a while', () => {
   );
 });
 
+test("the memory does not come from Node's allocator, which would clear it and so make it resident", () => {
+  const before = process.memoryUsage().arrayBuffers;
+  const { byteLength } = createLinkMemory();
+  assert.ok(process.memoryUsage().arrayBuffers - before < byteLength / 2);
+});
+
 test.run();
