@@ -41,11 +41,15 @@ export class LinkWatches {
   }
 }
 
+/** A slow consumer may never run out of items, so the event loop also gets a turn after each interval. */
 async function* listItems(reader: LinkReader): AsyncGenerator<LinkItem, void> {
+  let lastTurnAt = processNow();
   for (;;) {
     const item = reader.next(processNow());
     if (item !== null) yield item;
     else if (reader.isClosed) return;
-    else await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
+    if (item !== null && processNow() < lastTurnAt + POLL_INTERVAL_MS) continue;
+    await new Promise((resolve) => setTimeout(resolve, item === null ? POLL_INTERVAL_MS : 0));
+    lastTurnAt = processNow();
   }
 }

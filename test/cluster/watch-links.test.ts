@@ -5,6 +5,7 @@
 import { throws } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { LinkWatches } from '../../src/cluster/link-watches.ts';
 import { describeLinkItem } from '../../src/consensus/transport/link-item-text.ts';
 import type { LinkItem } from '../../src/index.ts';
 import { startCommand } from '../support/cli/command.ts';
@@ -91,6 +92,17 @@ test('it ends at an abort, at return() and with its cluster, and refuses an unkn
     await cluster.stop();
     assert.equal((await stopped).map(describeLinkItem), ['node 1 is stopped']);
   }));
+
+test('a reader that never runs out of items lets the timers of its thread run', async () => {
+  const watches = new LinkWatches();
+  const watch = watches.subscribe(false, AbortSignal.timeout(1));
+  const endsAt = Date.now() + 10_000;
+  watches.recorder.discard(1, 1);
+  for await (const _ of watch) {
+    assert.ok(Date.now() < endsAt, 'the signal has not aborted');
+    watches.recorder.discard(1, 1);
+  }
+});
 
 test('conclave watch prints the messages, which the service sends only on request', () =>
   withCluster('printed', PATIENT, (cluster) =>
