@@ -1,6 +1,7 @@
 /** The progress of the command: a spinner on a terminal, and nothing elsewhere. */
 
 import { printable } from '../../base/text/printable.ts';
+import { clearTimeout, setTimeout } from '../../base/time/real-time.ts';
 import { canRedraw, type Colours, type Screen } from './screen.ts';
 
 export interface Progress {
@@ -25,10 +26,11 @@ export function createProgress(screen: Screen, colours: Colours): Progress {
     if (!canRedraw(screen)) return;
     const spinner = FRAMES[frame++ % FRAMES.length] ?? '';
     screen.write(`${CLEAR_LINE}${colours.cyan(spinner)} ${step}`);
+    timer?.refresh();
   };
   const stop = (): void => {
     if (!timer) return;
-    clearInterval(timer);
+    clearTimeout(timer);
     timer = undefined;
     if (canRedraw(screen)) screen.write(CLEAR_LINE);
   };
@@ -40,7 +42,7 @@ export function createProgress(screen: Screen, colours: Colours): Progress {
       step = printable(text);
       if (screen.isTTY !== true) return;
       draw();
-      timer ??= setInterval(draw, FRAME_MS).unref();
+      timer ??= setTimeout(draw, FRAME_MS).unref();
     },
     end(outcome) {
       stop();

@@ -1,4 +1,5 @@
 /** The text that the command prints: tables, durations, colours, spinner. Fake screens, no cluster. */
+import { mock } from 'node:test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { describeError, exitCodeOf, remark, usageError } from '../../../src/cli/errors.ts';
@@ -11,6 +12,7 @@ import { formatBytes, formatDuration, formatTime, nodeTable, topicTable } from '
 import { ClusterError, defaultTopicConfig } from '../../../src/index.ts';
 import { printableJson } from '../../../src/base/text/printable.ts';
 import type { ClusterStatus, NodeStatus, TopicInfo } from '../../../src/index.ts';
+import { eventually } from '../../support/deadline.ts';
 
 const test = suite('text');
 
@@ -130,6 +132,22 @@ test('progress on a terminal: a spinner, then the outcome in its place', () => {
   assert.match(screen.text(), /Starting$/);
   progress.end('Started');
   assert.match(screen.text(), /\r\u001b\[2K✓ Started\n$/);
+});
+
+test('the spinner ignores fake timers, which the code of a drill may run to their end', async () => {
+  const screen = recorder({ isTTY: true });
+  const progress = createProgress(screen, plain);
+  mock.timers.enable({ apis: ['setInterval', 'setTimeout'] });
+  try {
+    progress.begin('Drill');
+    mock.timers.tick(1_000);
+  } finally {
+    mock.timers.reset();
+  }
+  const countFrames = (): number => screen.text().split('Drill').length - 1;
+  assert.is(countFrames(), 1);
+  await eventually(() => countFrames() > 2, 'further frames');
+  progress.stop();
 });
 
 test('the status in one line', () => {
