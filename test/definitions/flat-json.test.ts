@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { encodeValue } from '../../src/definitions/format.ts';
+import { encodeCall, encodeValue } from '../../src/definitions/format.ts';
 import { flatJson } from '../../src/definitions/values/flat-json.ts';
 import { copyValue, rootPath } from '../../src/definitions/values/values.ts';
 import { runsOf } from '../support/in-full.ts';
@@ -30,6 +30,16 @@ test('other values are left to devalue', async () => {
     assert.is(flatJson([call, { nested: [other] }]), null);
   });
   await fc.assert(property, { seed: 1, numRuns: runsOf(200) });
+});
+
+test("a toJSON() that a library has added to all arrays leaves a call's text as it is", () => {
+  const expected = encodeCall('add', [[1]]);
+  Reflect.set(Array.prototype, 'toJSON', () => 'changed');
+  try {
+    assert.equal(encodeCall('add', [[1]]), expected);
+  } finally {
+    Reflect.deleteProperty(Array.prototype, 'toJSON');
+  }
 });
 
 test.run();
