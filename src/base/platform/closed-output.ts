@@ -12,9 +12,7 @@ const READER_GONE = 141;
 export function endWithReader(program: string, cleanUp = (): Promise<void> => Promise.resolve()): void {
   process.stdout.once('error', (error: NodeJS.ErrnoException) => {
     const isReaderGone = error.code === 'EPIPE' || error.code === 'EOF';
-    if (!isReaderGone)
-      process.stderr.write(`${program}: cannot write: ${oneLine(causeOf(error))}
-`);
+    if (!isReaderGone) process.stderr.write(`${program}: cannot write: ${oneLine(causeOf(error))}\n`);
     void cleanUp().then(() => process.exit(isReaderGone ? READER_GONE : 1));
   });
   process.stdout.on('error', () => undefined); // the clean-up may print more
