@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { builtFile } from '../../src/base/platform/built-files.ts';
+import { measureCalls } from '../../bench/harness/by-call.ts';
 import { compareRow } from '../../bench/harness/comparison.ts';
 import {
   benchmark,
@@ -14,6 +15,7 @@ import {
   type Measurement,
 } from '../../bench/index.ts';
 import type * as Conclave from '../../src/index.ts';
+import { startTestCluster } from '../support/clusters.ts';
 import bank from '../support/machines/bank-machine.ts';
 import { repositoryRoot } from '../support/project/repository.ts';
 
@@ -85,6 +87,17 @@ test('byCall measures each method, with the delays of injected faults', async ()
       ['mixed', 'mixed', 'mixed'],
     ],
   );
+});
+
+test('byCall keeps counting after the first fault of calls has begun', async () => {
+  await using cluster = await startTestCluster({ nodes: 1 });
+  const calls = await measureCalls(cluster, async (around) => {
+    await around(async () => {
+      await cluster.disturbCalls({ delayMs: 1 });
+      return (await cluster.store().listBrokers()) as never;
+    });
+  });
+  assert.is(calls[0]?.name, 'listBrokers');
 });
 
 test('byCall names the methods of a store, and excludes a comparison', async () => {

@@ -121,4 +121,17 @@ test('conclave watch prints the messages, which the service sends only on reques
     }),
   ));
 
+test('a stream of raft has no heartbeats, even while another stream has them', () =>
+  withCluster('streams', PATIENT, (cluster) =>
+    withService(cluster, {}, async (service) => {
+      const plain = await Events.open(service, '?include=raft');
+      const full = await Events.open(service, '?include=raft,heartbeats');
+      const has = (events: Events, wanted: string) => events.of<LinkItem>('raft').some(({ kind }) => kind === wanted);
+      await eventually(() => has(full, 'heartbeat'), 'a heartbeat');
+      await cluster.node(3).kill();
+      await eventually(() => plain.of<LinkItem>('raft').map(describeLinkItem).includes('node 3 is stopped'), 'the end');
+      assert.not.ok(has(plain, 'heartbeat'));
+    }),
+  ));
+
 test.run();

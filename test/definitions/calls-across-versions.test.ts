@@ -46,6 +46,7 @@ function start() {
   const definition = Reflect.get(replica, DEFINED) as DefinedMachine;
   return {
     log,
+    clients,
     client: clients.create(v2),
     /** As by another process, so that no client here learns of it. */
     upgrade: () => append(must(definition.prepareUpgrade(true, 0), 'an upgrade')),
@@ -59,6 +60,20 @@ function start() {
     },
   };
 }
+
+test('a version without schemas leaves those of the version in force', async () => {
+  const lenient = defineStateMachine({
+    name: 'purse',
+    version: 2,
+    previous: v1,
+    migrate: ({ sum }) => ({ sum }),
+    state: () => ({ sum: 0 }),
+    commands: { pay: (state, amount: number) => (state.sum += amount) },
+  });
+  const { clients, log } = start();
+  await rejects(clients.create(lenient).pay(1), /amount is invalid/);
+  assert.is(log.length, 0);
+});
 
 test('arguments that only the old version takes are refused from the upgrade on', async () => {
   const { client, upgrade } = start();

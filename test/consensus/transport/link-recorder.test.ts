@@ -1,8 +1,10 @@
 /** The ring buffer of `watchLinks()`: what it records, and what a slow or a closed reader gets. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { createRandom } from '../../../src/base/random/random.ts';
 import { packPayloads } from '../../../src/consensus/raft/entries.ts';
 import type { RaftMessage } from '../../../src/consensus/raft/messages.ts';
+import { createDirection, discardQueue, enqueue } from '../../../src/consensus/transport/direction.ts';
 import { describeLinkItem } from '../../../src/consensus/transport/link-item-text.ts';
 import type { LinkItem } from '../../../src/consensus/transport/link-items.ts';
 import { LinkReader } from '../../../src/consensus/transport/link-reader.ts';
@@ -95,6 +97,15 @@ test('nothing is recorded without a watcher, and heartbeats only for a watcher t
     [recorder.end, ...[plain, full].map((reader) => readAll(reader).map(({ kind }) => kind))],
     [2, ['discard'], ['heartbeat']],
   );
+});
+
+test('a queued message that a link discards is recorded as dropped', () => {
+  const { recorder } = start();
+  const reader = new LinkReader(recorder, true, 0);
+  const direction = createDirection(recorder);
+  enqueue(direction, [HEARTBEAT], 0, createRandom(1));
+  discardQueue(direction);
+  assert.equal(readAll(reader).map(describeLinkItem), ['3→2 heartbeat term 7, commitIndex 1, round 0 (dropped)']);
 });
 
 test('a slow reader learns how many items it has missed, also when the positions wrap around', () => {

@@ -36,6 +36,7 @@ test('an open watch, view or event stream of a set-up gets one warning', async (
   assert.match(await warningsOfSetUp((cluster) => cluster.store().watch()), WATCH);
   assert.match(await warningsOfSetUp((cluster) => cluster.store().view()), WATCH);
   assert.match(await warningsOfSetUp((cluster) => cluster.events()), WATCH);
+  assert.match(await warningsOfSetUp((cluster) => cluster.watchLinks()), WATCH);
   assert.is(await warningsOfSetUp((cluster) => cluster.store().watch(), { betweenTests: 'keep' }), '');
 });
 
