@@ -46,8 +46,8 @@ if (!onWindows)
   test("up names the file, and the guide's steps restore it with the former code", () =>
     withDataDir(async (cwd) => {
       fs.writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
-      fs.writeFileSync(join(cwd, 'bank.js'), `export { default } from '${ledgerAt().href}';`);
-      fs.writeFileSync(join(cwd, 'bank-2.js'), `export { default } from '${ledgerAt('version=2&lossy=2').href}';`);
+      fs.writeFileSync(join(cwd, 'bank.ts'), `export { default } from '${ledgerAt().href}';`);
+      fs.writeFileSync(join(cwd, 'bank-2.ts'), `export { default } from '${ledgerAt('version=2&lossy=2').href}';`);
       await add(join(cwd, 'bank-data'), 1);
       // As after a crash, only the log has the write.
       removeSnapshots(join(cwd, 'bank-data'));
@@ -58,7 +58,7 @@ if (!onWindows)
           '${process.execPath}' '${mainFile}' "$@"
         }
         trap 'conclave down' EXIT
-        conclave up --state-machine ./bank-2.js --data ./bank-data --detach
+        conclave up --state-machine ./bank-2.ts --data ./bank-data --detach
         ${steps}`;
       const { status, stderr } = spawnSync('sh', ['-ec', script], {
         cwd,

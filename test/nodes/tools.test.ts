@@ -39,9 +39,10 @@ const blockWith = (text: string): string =>
   ).code;
 const STORE_TEST = blockWith('testStore(test)');
 const FILES = {
+  'package.json': '{ "type": "module" }',
   'store.test.mjs': STORE_TEST,
-  'counter.mjs': blockWith('// counter.mjs'),
-  'main.mjs': blockWith("from './counter.mjs'"),
+  'counter.ts': blockWith('// counter.ts'),
+  'main.ts': blockWith("from './counter.ts'"),
   'stack.mjs': `import { startCluster } from 'conclave';
     const cluster = await startCluster({ nodes: 1, proposalTimeoutMs: 60_000 });
     try { await cluster.store().deleteTopic('absent'); } catch (error) { console.log(error.stack); }
@@ -49,14 +50,14 @@ const FILES = {
 };
 const FOR_VITEST: Readonly<Record<string, string>> = {
   'store.test.mjs': STORE_TEST.replaceAll("uvu';", "vitest';").replace('(test)', '()').replace('test.run();', ''),
-  'main.mjs': FILES['main.mjs'].replace(
-    /^const [^]*/m,
+  'main.ts': FILES['main.ts'].replace(
+    /^await using [^]*/m,
     "import { test } from 'vitest';\ntest('main', async () => {\n$&});",
   ),
 };
 const PROGRAMS: readonly Program[] = [
   { file: 'store.test.mjs', success: /Passed: +1\b/, edited: 'store.test.mjs' },
-  { file: 'main.mjs', success: /^5$/m, edited: 'counter.mjs' },
+  { file: 'main.ts', success: /^6$/m, edited: 'counter.ts' },
 ];
 const TEST_RUNNER = ['--test', '--test-reporter=spec'];
 /** Threads report their imports to the watcher, and compiled code may keep its path. */
@@ -100,15 +101,11 @@ let installed: InstalledPackage;
 
 const TOOLS: Readonly<Record<string, (cell: Cell) => Promise<unknown>>> = {
   '--watch': (cell) => watch(cell, ['--watch'], /(Completed|Failed) running/),
-  '--test --watch': (cell) => watch(cell, [...TEST_RUNNER, '--watch'], /[✔✖] .*\.mjs/),
+  '--test --watch': (cell) => watch(cell, [...TEST_RUNNER, '--watch'], /[✔✖] .*\.(mjs|ts)/),
   async 'test coverage'(cell) {
     const output = await run(cell, ...TEST_RUNNER, '--experimental-test-coverage');
     // The functions of the definition run only in threads.
-    assert.match(
-      output,
-      cell.file === 'main.mjs' ? /counter\.mjs( +\| +100\.00){3}/ : /end of coverage report/,
-      output,
-    );
+    assert.match(output, cell.file === 'main.ts' ? /counter\.ts( +\| +100\.00){3}/ : /end of coverage report/, output);
   },
   '--inspect': async (cell) => assert.match(await run(cell, '--inspect=127.0.0.1:0'), 'Debugger listening'),
   async '--cpu-prof'(cell) {

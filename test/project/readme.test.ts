@@ -1,9 +1,9 @@
 /**
- * The code on every page of the documentation works. Each `js` block runs as a separate program, in a folder where
- * `conclave` is installed. A block whose first line is `// name.js` is kept under that name for the later blocks of its
+ * The code on every page of the documentation works. Node runs each `js` and `ts` block as a separate program, in a
+ * folder where `conclave` is installed. A block that names its file is kept under that name for the later blocks of its
  * page. A comment after `console.log` must be what that call prints. Tests also pass when they run twice. Each npm
- * script of a `sh` block exists. A part of a recipe runs with its recipe instead, and `manual/pasted` runs the
- * `conclave` commands.
+ * script of a `sh` block exists. A part of a recipe runs with its recipe instead, `manual/pasted` runs the `conclave`
+ * commands, and `typescript-pages.test.ts` checks the types.
  * @long It runs the programs of the pages, and in full also those of `ONLY_IN_FULL`.
  */
 import { execFile } from 'node:child_process';
@@ -17,7 +17,7 @@ import * as assert from 'uvu/assert';
 import '../../src/base/platform/build-if-stale.ts';
 import { must } from '../../src/base/errors/assert.ts';
 import { isInFull } from '../support/in-full.ts';
-import { readBank, readCodeBlocks, readPages } from '../support/project/pages.ts';
+import { readCodeBlocks, readPages, readSharedFiles } from '../support/project/pages.ts';
 import { readProjectFile, repositoryRoot } from '../support/project/repository.ts';
 import { withMarkedResults, wrongResults } from '../support/project/stated-results.ts';
 
@@ -26,12 +26,10 @@ const deadline = { timeout: 60_000, killSignal: 'SIGKILL' } as const;
 const pages = readPages().map(({ path, text }) => ({ path, blocks: readCodeBlocks(text) }));
 const folder = mkdtempSync(join(tmpdir(), 'conclave-pages-'));
 
-/** The blocks that need a compiler or a drill, and have tests of their own. */
+/** The pages whose code needs a copy of the source or a drill, and has a test of its own, with its languages. */
 const RUN_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
   'actors/README.md': ['ts', 'ts', 'ts'],
   'src/docs/guides/drill-example.md': ['javascript'],
-  'src/docs/guides/state-machine.md': ['ts', 'ts'],
-  'src/docs/start/store.md': ['ts'],
 };
 
 /** Further pages about Kafka's brokers, its metadata and the benchmark. */
@@ -39,12 +37,11 @@ const ONLY_IN_FULL =
   /\/(benchmarks|between-tests|concepts|drill.*|embed|groups|launchers|messages|metadata|retries|formats\/README)\.md$/;
 
 const DECLARES_TEST = /^test\(/m;
-const NAMED_FILE = /^\/\/ ([\w-]+\.m?js)\n/;
 
 /** Runs a program, and returns the results in its comments that are wrong. */
 async function runExample(cwd: string, name: string, code: string): Promise<string[]> {
   mkdirSync(cwd, { recursive: true });
-  writeFileSync(join(cwd, 'bank.js'), readBank());
+  for (const [file, text] of Object.entries(readSharedFiles())) writeFileSync(join(cwd, file), text);
   writeFileSync(join(cwd, name), withMarkedResults(code));
   const { stdout } = await run(process.execPath, [name], { ...deadline, cwd });
   return wrongResults(code, stdout);
@@ -61,11 +58,11 @@ examples.before(() => {
 });
 examples.after(() => rmSync(folder, { recursive: true }));
 
-examples('blocks are found with their language, text and line', () => {
-  const found = readCodeBlocks('# Title\n\n```sh\nnpm test\n```\n\n```js\nlet a = 1;\n```\n');
+examples('blocks are found with their language, text, line and file', () => {
+  const found = readCodeBlocks('# Title\n\n```sh\nnpm test\n```\n\nSave this as `a.js`:\n\n```js\nlet a = 1;\n```\n');
   assert.equal(found, [
-    { language: 'sh', code: 'npm test\n', line: 3, quotes: null },
-    { language: 'js', code: 'let a = 1;\n', line: 7, quotes: null },
+    { language: 'sh', code: 'npm test\n', line: 3, quotes: null, file: null },
+    { language: 'js', code: 'let a = 1;\n', line: 9, quotes: null, file: 'a.js' },
   ]);
 });
 
@@ -90,28 +87,32 @@ const { scripts } = JSON.parse(must(readProjectFile('package.json'), 'the packag
 };
 
 for (const { path, blocks } of pages) {
+  const shell = blocks.filter(({ language }) => ['sh', 'console'].includes(language)).map(({ code }) => code);
+  const languages = RUN_ELSEWHERE[path]?.includes('ts') === true ? ['js'] : ['js', 'ts'];
+  // `typescript-pages.test.ts` runs a file that its page passes to the compiler, as the previous release's pages do.
+  const compiled = shell.flatMap((code) => code.match(/^npx tsc .*/gm) ?? []).flatMap((line) => line.split(' '));
   const programs = (isInFull || !ONLY_IN_FULL.test(path) ? blocks : []).filter(
-    ({ language, quotes }) => language === 'js' && quotes !== 'part of recipe',
+    ({ language, quotes, file }) =>
+      languages.includes(language) && quotes !== 'part of recipe' && !compiled.includes(file ?? ''),
   );
-  for (const [at, { code, line }] of programs.entries()) {
+  for (const [at, { code, line, language, file }] of programs.entries()) {
     // The run of its tests twice, below, has the same checks.
-    if (!isInFull && DECLARES_TEST.test(code) && !NAMED_FILE.test(code)) continue;
+    if (!isInFull && DECLARES_TEST.test(code)) continue;
     examples(
       `${path}: the program at line ${line} runs to its end, and prints the results that it states`,
       async () => {
-        const name = NAMED_FILE.exec(code)?.[1] ?? `block-${at}.js`;
+        const name = file ?? `block-${at}.${language}`;
         assert.equal(await runExample(join(folder, path.replaceAll('/', '-')), name, code), []);
       },
     );
   }
 
-  for (const { code, line } of programs.filter((block) => DECLARES_TEST.test(block.code)))
+  for (const { code, line, language } of programs.filter((block) => DECLARES_TEST.test(block.code)))
     examples(`${path}: the tests at line ${line} pass twice in one file`, async () => {
       const twice = code.replace(new RegExp(DECLARES_TEST, 'gm'), 'for (const round of [1, 2]) test(');
-      assert.equal(await runExample(join(folder, path.replaceAll('/', '-')), `twice-${line}.js`, twice), []);
+      assert.equal(await runExample(join(folder, path.replaceAll('/', '-')), `twice-${line}.${language}`, twice), []);
     });
 
-  const shell = blocks.filter(({ language }) => ['sh', 'console'].includes(language)).map(({ code }) => code);
   const named = Array.from(shell.join('\n').matchAll(/\bnpm run ([\w-]+)/g), ([, name = '']) => name);
   if (named.length > 0) {
     examples(`${path}: its npm scripts exist`, () => {
@@ -119,8 +120,10 @@ for (const { path, blocks } of pages) {
     });
   }
 
-  examples(`${path}: code that a reader may copy is JavaScript, which is run here`, () => {
-    const unknown = blocks.filter(({ language }) => /^(ts|typescript|javascript|mjs|bash|shell)$/.test(language));
+  examples(`${path}: code that a reader may copy is JavaScript or TypeScript, which is run here`, () => {
+    const unknown = blocks.filter(
+      ({ language }) => /^(ts|typescript|javascript|mjs|bash|shell)$/.test(language) && !languages.includes(language),
+    );
     assert.equal(
       unknown.map(({ language }) => language),
       RUN_ELSEWHERE[path] ?? [],

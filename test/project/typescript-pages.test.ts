@@ -1,8 +1,9 @@
 /**
- * The TypeScript of the manual compiles strictly and runs, with the commands of its page.
+ * The TypeScript of the README and the manual compiles strictly, with the manual's `tsconfig.json` and its command.
+ * `readme.test.ts` runs that code.
  * @long It runs the compiler on the package's types.
  */
-import { execSync } from 'node:child_process';
+import { execSync, spawnSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -10,39 +11,37 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import '../../src/base/platform/build-if-stale.ts';
 import { withDataDir } from '../support/storage/data-dirs.ts';
-import { isInFull } from '../support/in-full.ts';
-import { readCodeBlocks } from '../support/project/pages.ts';
-import { readProjectFile, repositoryRoot } from '../support/project/repository.ts';
+import { readCodeBlocks, readPages, readSharedFiles, type CodeBlock } from '../support/project/pages.ts';
+import { repositoryRoot } from '../support/project/repository.ts';
 
 const test = suite('pages with TypeScript');
 const root = fileURLToPath(repositoryRoot);
 
-const blocksOf = (page: string) => readCodeBlocks(readProjectFile(page) ?? '');
-
-/** Saves the page's TypeScript under these names, and resolves with the output of its commands. */
-const follow = (page: string, ...names: string[]) =>
+/** Saves a page's TypeScript in a new project, and runs the page's block with `npx tsc`, or else that command alone. */
+const compile = (blocks: readonly CodeBlock[]) =>
   withDataDir(async (cwd) => {
-    const blocks = blocksOf(page);
-    const sources = blocks.filter(({ language }) => language === 'ts');
-    for (const [index, name] of names.entries()) writeFileSync(join(cwd, name), sources[index]?.code ?? '');
+    for (const [file, code] of Object.entries(readSharedFiles())) writeFileSync(join(cwd, file), code);
+    for (const { language, file, line, code } of blocks)
+      if (language === 'ts') writeFileSync(join(cwd, file ?? `line-${line}.ts`), code);
     writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
     mkdirSync(join(cwd, 'node_modules'));
     symlinkSync(root, join(cwd, 'node_modules/conclave'));
-    for (const name of ['.bin', '@types', 'uvu'])
+    for (const name of ['.bin', '@types', 'uvu', 'zod'])
       symlinkSync(join(root, 'node_modules', name), join(cwd, 'node_modules', name));
-    execSync('node src/build/build.js --types', { cwd: root });
-    const commands = blocks.find(({ code }) => code.includes('npx tsc'))?.code ?? '';
-    return execSync(`set -e\n${commands}`, { cwd, encoding: 'utf8' });
+    const commands = blocks.find(({ code }) => code.includes('npx tsc'))?.code ?? 'npx tsc';
+    const { status, stdout, stderr } = spawnSync('sh', ['-ec', commands], { cwd, encoding: 'utf8' });
+    return { status, output: stdout + stderr };
   });
 
-test('the example of the store prints what its page shows', async () => {
-  const page = 'src/docs/start/store.md';
-  assert.is(await follow(page, 'example.mts'), blocksOf(page).find(({ language }) => language === 'text')?.code);
-});
+test.before(() => void execSync('node src/build/build.js --types', { cwd: root }));
 
-if (isInFull)
-  test('the project of a state machine passes its uvu tests', async () => {
-    assert.match(await follow('src/docs/guides/state-machine.md', 'tally.ts', 'tally.test.ts'), /Passed: +2\b/);
+for (const { path, text } of readPages().filter((page) => /^(README\.md|src\/docs\/)/.test(page.path))) {
+  const blocks = readCodeBlocks(text);
+  if (!blocks.some(({ language }) => language === 'ts')) continue;
+  test(`${path} compiles`, async () => {
+    const { status, output } = await compile(blocks);
+    assert.is(status, 0, output);
   });
+}
 
 test.run();

@@ -43,7 +43,7 @@ for (const page of pages.filter(hasGeneratedParts)) {
   });
 }
 
-// `typescript-pages.test.ts` runs the page of the store as it is.
+// `readme.test.ts` runs the page of the store as it is.
 for (const page of pages.filter(({ path }) => /^src\/docs\/start\/(?!store)/.test(path))) {
   test(`${page.path} shows only code from recipes`, () => {
     assert.equal(blocksWithoutRecipe(page), []);

@@ -15,7 +15,12 @@ export interface CodeBlock {
   line: number;
   /** What a comment before the block says: that it is a whole recipe, or a part of one. */
   quotes: 'recipe' | 'part of recipe' | null;
+  /** The name of its file: from a first line such as `// bank.ts`, or from "Save this as `main.ts`" before it. */
+  file: string | null;
 }
+
+const NAME_IN_CODE = /^\/\/ ([\w.-]+\.m?[jt]s)\n/;
+const NAME_IN_TEXT = /save this as `([\w.-]+)`/i;
 
 export function readPages(): Page[] {
   return listProjectFiles()
@@ -27,7 +32,9 @@ export function readCodeBlocks(markdown: string): CodeBlock[] {
   return [...markdown.matchAll(/^```(\w*)\n([\s\S]*?)^```$/gm)].map((match) => {
     const linesBefore = markdown.slice(0, match.index).split('\n');
     const quotes = /^<!-- (recipe|part of recipe): /.exec(linesBefore.at(-3) ?? '')?.[1] ?? null;
-    return { language: match[1] ?? '', code: match[2] ?? '', line: linesBefore.length, quotes } as CodeBlock;
+    const [, language = '', code = ''] = match;
+    const file = (NAME_IN_CODE.exec(code) ?? NAME_IN_TEXT.exec(linesBefore.at(-3) ?? ''))?.[1] ?? null;
+    return { language, code, line: linesBefore.length, quotes, file } as CodeBlock;
   });
 }
 
@@ -54,8 +61,10 @@ export function readAnchors(markdown: string): string[] {
   });
 }
 
-/** The manual's only `bank.js`, on which several pages build. */
-export function readBank(): string {
+/** The files that the guide to state machines shows, and on which other pages build: the bank and `tsconfig.json`. */
+export function readSharedFiles(): Record<string, string> {
   const blocks = readCodeBlocks(readProjectFile('src/docs/guides/state-machine.md') ?? '');
-  return blocks.find(({ code }) => code.startsWith('// bank.js\n'))?.code ?? '';
+  return Object.fromEntries(
+    blocks.flatMap(({ file, code }) => (file !== null && /^(bank|tsconfig)\./.test(file) ? [[file, code]] : [])),
+  );
 }

@@ -15,7 +15,7 @@ interface Known {
 /** The README for npm. Installing under an alias keeps every `import ... from 'conclave'` in the manual valid. */
 function readmeFor(name: string): string {
   const command = `npm install --save-dev ${name === 'conclave' ? name : `conclave@npm:${name}`}`;
-  const section = `## Install\n\n\`\`\`sh\n${command}\n\`\`\`\n\n`;
+  const section = `## Install\n\n\`\`\`sh\nnpm pkg set type=module\n${command}\n\`\`\`\n\n`;
   return readText('README.md').replace(/^## Install\n[^]*?(?=^## )/m, section);
 }
 

@@ -6,7 +6,7 @@ export interface PageCommand {
   text: string;
   /** The `export` lines before it in its block. */
   exports: string[];
-  /** The files that the page has shown so far, by name: blocks that begin with `// name.js`. */
+  /** The files that the page has shown so far, by name: blocks that begin with `// name.ts` or `// name.js`. */
   files: Record<string, string>;
 }
 
@@ -23,7 +23,7 @@ export function linesOf(script: string): string[] {
 export function readPageCommands(markdown: string): PageCommand[] {
   const files: Record<string, string> = {};
   return readCodeBlocks(markdown).flatMap(({ language, code }) => {
-    const name = /^\/\/ ([\w.-]+\.m?js)\n/.exec(code)?.[1];
+    const name = /^\/\/ ([\w.-]+\.m?[jt]s)\n/.exec(code)?.[1];
     if (name !== undefined) files[name] = code;
     const lines = language === 'sh' ? linesOf(code) : [];
     if (!lines.some((line) => /(^| )conclave [a-z]/.test(line))) return [];

@@ -22,7 +22,7 @@ export const PAGE_NOTES: Readonly<Record<string, Readonly<Record<string, Note>>>
   'src/docs/start/containers.md': { 'docker compose exec': DOCKER },
   'src/docs/guides/benchmarks.md': {
     'git worktree add': {
-      before: 'git init -q && git add *.mjs && git -c user.name=a -c user.email=a@example.com commit -qm Start',
+      before: 'git init -q && git add *.ts && git -c user.name=a -c user.email=a@example.com commit -qm Start',
     },
     'npx conclave bench ops --only mix --checkout': { before: 'ln -s "$REPOSITORY" ../before' },
     'conclave bench\n': { cannotRun: 'It takes 20 minutes, and its exit code depends on the speed of the machine.' },
@@ -62,9 +62,9 @@ export const PAGE_NOTES: Readonly<Record<string, Readonly<Record<string, Note>>>
     },
   },
   'src/docs/guides/upgrade.md': {
-    'conclave up --state-machine ./bank-2.js': {
+    'conclave up --state-machine ./bank-2.ts': {
       before:
-        'conclave up --state-machine ./bank.js --data ./bank-data --detach; conclave call deposit ann 5; conclave down',
+        'conclave up --state-machine ./bank.ts --data ./bank-data --detach; conclave call deposit ann 5; conclave down',
     },
   },
   'src/docs/guides/platforms.md': {

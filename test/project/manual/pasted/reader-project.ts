@@ -7,7 +7,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { mainFile } from '../../../support/cli/command.ts';
 import { repositoryRoot } from '../../../support/project/repository.ts';
-import { readBank } from '../../../support/project/pages.ts';
+import { readSharedFiles } from '../../../support/project/pages.ts';
 
 const root = fileURLToPath(repositoryRoot);
 const script = (...lines: string[]): string => ['#!/bin/sh -e', ...lines, ''].join('\n');
@@ -29,7 +29,7 @@ const FILES: Readonly<Record<string, string>> = {
   'node_modules/.bin/make': OTHER_RUNNER,
   'node_modules/.bin/mvn': OTHER_RUNNER,
   'node_modules/.bin/python': SERVICE,
-  'bank.js': readBank(),
+  ...readSharedFiles(),
   'kcat.conf': '',
   relay: SERVICE,
   serve: script('python3 -m http.server --bind 127.0.0.1 "$2" &', 'exec ./relay'),
