@@ -8,7 +8,6 @@ const FORCE = 'conclave snapshot force --accept-data-loss';
 const UPGRADE = 'conclave upgrade --url URL';
 
 const COMMAND_ADVICE: Readonly<Record<AdviceName, string>> = {
-  compareResults: 'If the results differ on purpose, start conclave up with --no-compare-results.',
   startUncompared: 'start conclave up once with --no-compare-results',
   forceMethod: FORCE,
   proposalTimeout: 'Keep less in the state, or let calls wait longer with the header Conclave-Timeout-Ms.',
@@ -34,10 +33,9 @@ const MAJORITY_REMEDIES = {
 };
 
 const ADVICE_BY_REASON = new Map<unknown, readonly AdviceName[]>([
-  ['diverged', ['compareResults', 'forceMethod']],
   ['forcedSnapshot', ['forceMethod']],
   ['notInVersion', ['upgrade', 'upgradeForCommand']],
-  ['replayDiffers', ['startUncompared', 'forceMethod']],
+  ['replayDiffers', ['startUncompared']],
   ['slowSyncs', ['electionTimeout']],
   ['startTimeout', ['startTimeout']],
   ['tls', ['tlsFiles']],

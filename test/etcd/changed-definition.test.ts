@@ -53,7 +53,7 @@ onCluster('a process notices a differing result, live and in a replay, and saves
     await rejects(connect(etcd, '/differs', 'fixed'), {
       code: 'InvalidArgument',
       message:
-        /start is refused.*"pay" at log index \d+.*former code.*not deterministic.*compareResults: false.*force: true/,
+        /start is refused.*"pay" at log index \d+.*former code.*not deterministic.*compareResults: false.*"A refused start"/,
     });
     assert.equal((await live.status()).divergence, divergence);
     assert.is(await live.client(till, { consistency: 'local' }).balance(), 70);

@@ -56,7 +56,7 @@ onCluster('a diverged controller resigns, and the healthy process saves the snap
 onCluster('a diverged process refuses all but local reads', async (etcd) => {
   const refusal = {
     code: 'InvalidArgument',
-    message: /the sound replicas are.*usual causes.*restart all replicas/,
+    message: /the sound replicas are.*restart all replicas.*usual causes/,
     details: { reason: 'diverged', index: 4 },
   };
   await warningsOf(async () => {
@@ -88,7 +88,7 @@ onCluster("force makes a diverged replica's state the prefix's own, once the oth
       await diverge(right, wrong);
       await rejects(right.takeSnapshot(), {
         code: 'InvalidArgument',
-        message: /No snapshot was saved.*diverged.*force: true/,
+        message: /No snapshot was saved.*diverged.*"Diverged replicas"/,
       });
       await rejects(right.takeSnapshot({ force: true }), { code: 'InvalidArgument', message: /another process/ });
     }
@@ -100,7 +100,7 @@ onCluster("force makes a diverged replica's state the prefix's own, once the oth
     for (const replica of [right, later]) assert.is((await replica.status()).divergence, undefined);
     await right.takeSnapshot();
   });
-  assert.match(warnings[0] ?? '', /diverged.*takeSnapshot\(\{ force: true \}\)/);
+  assert.match(warnings[0] ?? '', /diverged.*"Diverged replicas"/);
 });
 
 onCluster('a force that its caller has aborted accepts no state later', async (etcd) => {

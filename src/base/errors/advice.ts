@@ -3,8 +3,6 @@
  * an error's `details` which entries the message has.
  */
 export const ADVICE = {
-  compareResults:
-    'If the results differ on purpose, set compareResults: false, or pass --no-compare-results to conclave up.',
   startUncompared: 'start once with compareResults: false',
   forceMethod: 'takeSnapshot({ force: true })',
   proposalTimeout: 'Keep less in the state, or set a larger proposalTimeoutMs.',

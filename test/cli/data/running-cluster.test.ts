@@ -69,7 +69,7 @@ test('verify, status and health name the diverged node, the sound ones and the s
       for (const command of ['verify', 'status', 'health']) {
         const { stdout } = await runInProcess([command, ...at]);
         assert.match(stdout, /ode 2 has diverged: the command "drift" at log index \d+.*nodes 1 and 3 are sound/);
-        assert.match(stdout, /stop all nodes.*start conclave up with --no-compare-results/);
+        assert.match(stdout, /stop all nodes.*see "Diverged replicas"/);
       }
     });
   }));

@@ -77,7 +77,7 @@ test('a diverged minority serves only local reads, gets no lead, and is sound af
   assert.is(warnings.length, 1);
   assert.match(
     warnings.join(),
-    /Node 2 has diverged.*"placeOn".*library that makes ids.*stop all nodes.*compareResults/,
+    /Node 2 has diverged.*"placeOn".*stop all nodes.*"Diverged replicas"/,
   );
 });
 
