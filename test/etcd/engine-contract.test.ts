@@ -103,7 +103,7 @@ async function checkCommand(up: RunningUp, outcome: Outcome): Promise<void> {
   if (reason === 'diverged' || reason === 'divergedNodes') {
     await up.waitForOutput('its advice', (_, stderr) => {
       assert.not.match(stderr, /compareResults|takeSnapshot/);
-      return stderr.includes('--no-compare-results');
+      return stderr.includes('"Diverged replicas"');
     });
   }
   if (reason !== null) await up.waitForOutput('its health', (_, stderr) => /health +(not |un)healthy/.test(stderr));
