@@ -73,7 +73,7 @@ const OTHER_COMMANDS = 'Other commands:';
 
 const EXAMPLES = `
 Examples:
-  $ conclave up --state-machine bank.js
+  $ conclave up --state-machine bank.ts
                                     run your own state machine
   $ conclave call deposit ann 5     call it, from a second terminal
   $ conclave run -- pytest          run your tests with a cluster of their own

@@ -52,7 +52,7 @@ export const UP_FLAG_GROUPS = {
 export const UP_HELP = `
 Examples:
   $ conclave up --brokers 0 --nodes 5     only Raft nodes, with the metadata store
-  $ conclave up --state-machine bank.js   Raft nodes with your state machine; see conclave call
+  $ conclave up --state-machine bank.ts   Raft nodes with your state machine; see conclave call
   $ conclave up --nodes 5 --regions 1,2/3,4,5 --link-delay 70ms
                                           two regions, with round trips of 140 ms between them
   $ conclave up --data ./cluster          keep it in a folder; the next start continues
