@@ -97,9 +97,13 @@ if (isInFull)
       changedSettingsOf(must(await cluster.store().getTopic('orders'), 'a topic').config);
     await onPage({ hash: '#/topics/orders/settings', expected: /status of 400/ }, async (page) => {
       await press(page, 'Change retention.ms');
+      // A lower retention deletes messages, so only the button saves it.
+      await page.getByRole('alertdialog').getByLabel('Value').fill('7');
+      await page.keyboard.press('Enter');
       await page.getByLabel('Value').fill('soon');
       await press(page, 'Save');
       await page.getByRole('alert').filter({ hasText: 'InvalidArgument' }).waitFor();
+      assert.equal(await changed(), {});
       await page.getByLabel('Value').fill('7200000');
       await press(page, 'Save');
       await row(page, /^retention.ms 7200000 2 hours set/).waitFor();

@@ -80,6 +80,9 @@ function Value({ setting: { key, value, isSet, source } }: { readonly setting: S
   );
 }
 
+/** A change of these can delete messages at once. */
+const DELETING_SETTINGS = new Set(['retention.ms', 'retention.bytes', 'cleanup.policy']);
+
 interface ChangeProps {
   readonly path: string;
   readonly setting: Setting;
@@ -92,7 +95,13 @@ function Change({ path, setting: { key, isSet, ...setting }, onClose }: ChangePr
   const change: ConfigChange = isRestored ? { key, op: 'delete' } : { key, op: 'set', value };
   const meaning = DEFAULT_SETTINGS.get(key);
   return (
-    <Dialog title={`Change ${key}`} verb="Save" onSubmit={() => patch(path, { changes: [change] })} onClose={onClose}>
+    <Dialog
+      title={`Change ${key}`}
+      verb="Save"
+      isRisky={DELETING_SETTINGS.has(key)}
+      onSubmit={() => patch(path, { changes: [change] })}
+      onClose={onClose}
+    >
       {meaning !== undefined && <p>{meaning}</p>}
       <TextField name="Value" value={value} isDisabled={isRestored} onValue={setValue} />
       <p class="note" role="status">
