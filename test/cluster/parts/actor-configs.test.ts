@@ -79,7 +79,8 @@ test("each option reaches its actor, and a restart changes only the node's insta
         const limits = { ...defaultRaftLimits, trailingEntries: 45 };
         const records = [...raft, ...store].map((config) => config.files?.diskRecord);
         assert.is(new Set(records).size, 6, 'each thread has its own record of disk calls');
-        for (const { hello, ...config } of lastTwo(raft)) {
+        for (const { hello, linkMemory, ...config } of lastTwo(raft)) {
+          assert.is(linkMemory, raft[0]?.linkMemory);
           assert.equal([hello.clusterId, hello.member], [clusterId, member]);
           assert.equal(config, { ...durations, files, bootstrap, limits, seed: 77 + hello.instanceId });
         }
