@@ -1,14 +1,12 @@
 /** Finds and replaces the text of a planted defect. Any whitespace matches any other, so the formatter may wrap it. */
 import { assert } from '../../src/base/errors/assert.ts';
 
-const patternOf = (text: string): RegExp =>
-  new RegExp(
-    text
-      .split(/\s+/)
-      .map((word) => RegExp.escape(word))
-      .join('\\s+'),
-    'g',
-  );
+/** The whitespace around the text is not part of the match, since a line break there may end a comment. */
+function patternOf(text: string): RegExp {
+  const words = text.trim().split(/\s+/);
+  const inner = words.map((word) => RegExp.escape(word)).join('\\s+');
+  return new RegExp(`${/^\s/.test(text) ? '(?<=\\s)' : ''}${inner}${/\s$/.test(text) ? '(?=\\s)' : ''}`, 'g');
+}
 
 export const countText = (source: string, text: string): number => source.match(patternOf(text))?.length ?? 0;
 
