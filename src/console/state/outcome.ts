@@ -12,9 +12,9 @@ export interface FailedRequest {
 
 /** Any other failure of the service, or of a proxy before it, leaves the outcome unknown. */
 export function mayHaveTakenEffect({ path, status, code, details = {} }: FailedRequest): boolean {
-  if (REFUSALS.includes(code)) return false;
+  if (REFUSALS.includes(code) || details['reason'] === 'notWritten') return false;
   // A change of several steps, such as adding a node, can time out halfway.
-  const isOneStep = path.startsWith('/v1/calls/') || details['injected'] === true || details['reason'] === 'notWritten';
+  const isOneStep = path.startsWith('/v1/calls/') || details['injected'] === true;
   if (code === 'Timeout' && isOneStep) return false;
   return status >= 500;
 }

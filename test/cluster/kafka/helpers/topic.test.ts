@@ -3,8 +3,9 @@ import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../../src/base/errors/assert.ts';
-import type { PartitionInfo, TopicMessage } from '../../../../src/index.ts';
+import type { ClusterError, PartitionInfo, TopicMessage } from '../../../../src/index.ts';
 import { codeOf, withCluster, withSharedCluster } from '../../../support/clusters.ts';
+import { eventually } from '../../../support/deadline.ts';
 import { openTransaction } from '../../../support/kafka/open-transaction.ts';
 
 const test = suite('topics');
@@ -210,6 +211,25 @@ test("a wait names a broker's refusal, also in the cluster's first test and for 
     await producer.disconnect();
     const waiting = cluster.topic('bills').messages({ atLeast: 1, timeoutMs: 300 });
     assert.match(await waiting.then(() => '', String), 'MESSAGE_TOO_LARGE');
+  }));
+
+test('a send that times out says if the brokers have refused all of its messages', () =>
+  withCluster('refused send', { nodes: 1, brokers: 3 }, async (cluster) => {
+    const store = cluster.store();
+    await store.createTopic('safe', { partitions: 3, replicationFactor: 2, config: { minInsyncReplicas: 2 } });
+    const partitions = await store.listPartitions('safe');
+    const whole = partitions.findIndex(({ isr }) => !isr.includes(3));
+    const short = partitions.findIndex(({ isr }) => isr.includes(3));
+    await cluster.broker(3).stop();
+    await eventually(async () => (await store.listPartitions('safe')).every(({ isr }) => !isr.includes(3)), 'the ISRs');
+    const failureOf = async (...targets: number[]): Promise<unknown> => {
+      const messages = targets.map((partition) => ({ value: 'a', partition }));
+      const sending = cluster.topic('safe').send(messages, { timeoutMs: 2_500 });
+      const { code, details } = (await sending.catch((error: unknown) => error)) as ClusterError;
+      return [code, details['reason']];
+    };
+    assert.equal(await failureOf(short), ['OutcomeUnknown', 'notWritten']);
+    assert.equal(await failureOf(whole, short), ['OutcomeUnknown', undefined]);
   }));
 
 test.run();
