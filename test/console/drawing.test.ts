@@ -149,4 +149,9 @@ test('"any node" is never a follower that gets no messages', () => {
   assert.is(nodeToRead(dashboard({ links: [link(1, 2, deaf), link(1, 3, deaf)] })), 1);
 });
 
+test('"any node" is never a paused leader', () => {
+  const nodes = [node(1, { role: 'leader', paused: true }), node(2), node(3)];
+  assert.is(nodeToRead(dashboard({ nodes, links: [link(1, 2, { cut: true }), link(1, 3, { cut: true })] })), 2);
+});
+
 test.run();

@@ -83,8 +83,7 @@ export function nodeToRead(dashboard: DashboardState): number | null {
     const isClear = link?.state === 'connected' && !link.directions.some((each) => each.cut || isFaulty(each));
     return voter && answers && isClear && !behind.includes(String(id));
   };
-  const soundLeader = leader !== null && hasDiverged(dashboard, leader) ? null : leader;
-  return running.find(keepsUp)?.id ?? soundLeader ?? running[0]?.id ?? null;
+  return (running.find(keepsUp) ?? running.find(({ id }) => id === leader) ?? running[0])?.id ?? null;
 }
 
 export function hasDiverged({ reasons }: DashboardState, id: number): boolean {
