@@ -3,12 +3,13 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { describeBridgedCuts } from '../../src/console/state/groups.ts';
 import { placeLabels } from '../../src/console/state/link-labels.ts';
-import { transferNote } from '../../src/console/state/node-text.ts';
+import { riskOfStopping, transferNote } from '../../src/console/state/node-text.ts';
+import { skippedBy } from '../../src/console/state/open-transactions.ts';
 import { mayHaveTakenEffect } from '../../src/console/state/outcome.ts';
 import { initialState, withNews, type PageState } from '../../src/console/state/page-state.ts';
 import { placeNodes, pointOn } from '../../src/console/state/ring.ts';
-import type { DashboardState } from '../../src/service/live/dashboard-state.ts';
-import { dashboard, link } from './canned-dashboard.ts';
+import type { DashboardNode, DashboardState } from '../../src/service/live/dashboard-state.ts';
+import { dashboard, link, node } from './canned-dashboard.ts';
 
 const test = suite('page: statements');
 
@@ -26,6 +27,8 @@ test('a refusal has no effect under any status, and other failures of the servic
   ] as const;
   for (const [path, status, code, expected] of cases)
     assert.is(mayHaveTakenEffect({ path, status, code }), expected, `${path} ${code}`);
+  const refused = { path: '/v1/topics/a/messages', status: 504, details: { reason: 'notWritten' } };
+  assert.is(mayHaveTakenEffect({ ...refused, code: 'OutcomeUnknown' }), false);
 });
 
 test('cuts that another node bridges are named as groups, or else one by one', () => {
@@ -56,6 +59,22 @@ test('the note on a transfer ends with the move back, and with the process', () 
   const hasNote = (changes: Partial<DashboardState>): boolean =>
     transferNote(dashboard({ preferredLeaders: [3], ...changes }), { to: 1, term: 2, startedAt: 0 }) !== null;
   assert.equal([{ term: 2 }, { term: 3 }, { term: 4 }, { startedAt: 1 }].map(hasNote), [true, true, false, false]);
+});
+
+test('only a sound node that runs can replace the one that is to be killed', () => {
+  const riskWith = (second: DashboardNode): string | null =>
+    riskOfStopping(dashboard({ soundNodes: [1, 2], nodes: [node(1), second, node(3), node(4), node(5)] }), 1);
+  assert.is(riskWith(node(2)), null);
+  for (const changes of [{ paused: true }, { role: 'stopped' }] as const)
+    assert.match(riskWith(node(2, changes)) ?? '', 'the last sound node');
+});
+
+test('a reset skips held messages only if it moves forward over them', () => {
+  const place = { topic: 'orders', partition: 0 };
+  const skips = (previous: number | null, offset: number): boolean =>
+    skippedBy([{ ...place, previous, offset }], [{ ...place, lastStable: 3 }]).length > 0;
+  assert.equal([skips(null, 4), skips(3, 4), skips(5, 6)], [true, true, true]);
+  assert.equal([skips(0, 3), skips(5, 5), skips(5, 4)], [false, false, false]);
 });
 
 test('an idle link keeps its rate between two heartbeats', () => {

@@ -21,9 +21,10 @@ export function describeHeldTopics(partitions: readonly HeldPartition[]): string
   return sentences.join(' ') || null;
 }
 
-/** The partitions whose new offset lies behind a message that is held back. */
+/** The partitions whose offset moves forward over a message that is held back. */
 export function skippedBy(moved: readonly MovedOffset[], partitions: readonly HeldPartition[]): HeldPartition[] {
-  const offsets = new Map(moved.map(({ topic, partition, offset }) => [`${topic}:${partition}`, offset]));
+  const advanced = moved.filter(({ previous, offset }) => offset > (previous ?? 0));
+  const offsets = new Map(advanced.map(({ topic, partition, offset }) => [`${topic}:${partition}`, offset]));
   return partitions.filter(
     ({ topic, partition, lastStable = Infinity }) => (offsets.get(`${topic}:${partition}`) ?? 0) > lastStable,
   );
