@@ -2,9 +2,11 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type Cluster } from '../../../src/index.ts';
+import type { LastStable } from '../../../src/service/results/last-stable.ts';
 import type { ServedMessage } from '../../../src/service/results/served-messages.ts';
 import { startService, type Service } from '../../../src/service/service.ts';
 import { ask as askBroker, ErrorCode, initProducerId } from '../../support/kafka/kafka-client.ts';
+import { openTransaction } from '../../support/kafka/open-transaction.ts';
 import { ask } from '../../support/service/service.ts';
 
 const test = suite('helpers over HTTP');
@@ -133,6 +135,21 @@ test('cuts, delays and heals the links of brokers, and moves a coordinator', asy
   await call(404, 'POST /v1/broker-links/1/9/cut');
   assert.equal(await call(200, 'POST /v1/broker-links/heal'), [{ ends: [1, 2], isCut: false, delayMs: 0 }]);
   assert.equal(await call(200, 'POST /v1/coordinators', { group: 'billing', broker: 2 }), { broker: 2 });
+});
+
+test('a group has the last stable offset of only those partitions in which a transaction is open', async () => {
+  const topics = ['held-a', 'held-b', 'held-c'];
+  for (const [at, topic] of topics.entries()) {
+    await cluster.store().createTopic(topic, { partitions: 1, replicationFactor: 1 });
+    await cluster.topic(topic).send(Array.from({ length: at + 1 }, () => ({ value: 'plain' })));
+  }
+  await cluster.resetOffsets('held', { to: 'earliest', topics });
+  const transaction = await openTransaction(cluster, 'held-b');
+  const group = await call(200, 'GET /v1/groups/held').finally(() => transaction.commit());
+  assert.equal(
+    (group as { partitions: LastStable[] }).partitions.map(({ lastStable }) => lastStable),
+    [undefined, 2, undefined],
+  );
 });
 
 test.run();
