@@ -74,7 +74,7 @@ export const CLUSTER = {
   query: { 'waits for a quorum': needsQuorum((cluster) => cluster.query(bytesOf({ type: 'list_topics' }))) },
   events: { 'waits for each change': shownBy('cluster/faults/links', 'events of nodes, links, leaders', '.events(') },
   recentEvents: PLAIN,
-  watchLinks: { 'waits for each message': shownBy('cluster/watch-links', 'an election', '.watchLinks(') },
+  watchLinks: { 'waits for each message': shownBy('cluster/parts/watch-links', 'an election', '.watchLinks(') },
   partition: {
     'cuts the links between the groups, and no others': onNodes(async (cluster) => {
       await cluster.partition([[1], [2]]);

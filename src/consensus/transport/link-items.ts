@@ -7,7 +7,11 @@ type MessageFields =
   | (Omit<AppendEntries, 'runs'> & { readonly entries: number })
   | (Omit<InstallSnapshot, 'snapshot' | 'bytes'> & { readonly snapshotIndex: number });
 
-type WithoutMembers<Message> = Message extends unknown ? Omit<Message, 'from' | 'to'> : never;
+/** One plain object type for each kind, so that a user's declarations need no internal name. */
+type OnLink<Message> = Message extends unknown
+  ? Plain<Timed & Omit<Message, 'from' | 'to'> & { from: number; to: number; dropped: boolean }>
+  : never;
+type Plain<Fields> = { readonly [Name in keyof Fields]: Fields[Name] };
 
 interface Timed {
   /** Unix milliseconds, with fractions. It never decreases from one item to the next. */
@@ -15,8 +19,7 @@ interface Timed {
 }
 
 /** `at` is the time when the link has delivered or dropped it. */
-export type LinkMessage = Timed &
-  WithoutMembers<MessageFields> & { readonly from: number; readonly to: number; readonly dropped: boolean };
+export type LinkMessage = OnLink<MessageFields>;
 
 export interface RoleChange extends Timed {
   readonly kind: 'role';

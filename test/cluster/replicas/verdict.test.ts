@@ -75,10 +75,7 @@ test('a diverged minority serves only local reads, gets no lead, and is sound af
     assert.is((await cluster.waitForHealthy()).divergence, undefined);
   });
   assert.is(warnings.length, 1);
-  assert.match(
-    warnings.join(),
-    /Node 2 has diverged.*"placeOn".*stop all nodes.*"Diverged replicas"/,
-  );
+  assert.match(warnings.join(), /Node 2 has diverged.*"placeOn".*stop all nodes.*"Diverged replicas"/);
 });
 
 test('with half of the voters diverged, commands are refused, and queries and backups come from the sound node', () =>

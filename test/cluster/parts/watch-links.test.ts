@@ -5,14 +5,14 @@
 import { throws } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { LinkWatches } from '../../src/cluster/link-watches.ts';
-import { describeLinkItem } from '../../src/consensus/transport/link-item-text.ts';
-import type { LinkItem } from '../../src/index.ts';
-import { startCommand } from '../support/cli/command.ts';
-import { withCluster } from '../support/clusters.ts';
-import { eventually } from '../support/deadline.ts';
-import { Events } from '../support/service/event-reader.ts';
-import { ask, withService } from '../support/service/service.ts';
+import { LinkWatches } from '../../../src/cluster/link-watches.ts';
+import { describeLinkItem } from '../../../src/consensus/transport/link-item-text.ts';
+import type { LinkItem } from '../../../src/index.ts';
+import { startCommand } from '../../support/cli/command.ts';
+import { withCluster } from '../../support/clusters.ts';
+import { eventually } from '../../support/deadline.ts';
+import { Events } from '../../support/service/event-reader.ts';
+import { ask, withService } from '../../support/service/service.ts';
 
 const test = suite('watchLinks()');
 const PATIENT = { nodes: 3, proposalTimeoutMs: 60_000 };

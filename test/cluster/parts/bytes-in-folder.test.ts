@@ -11,7 +11,7 @@ import { startCluster, type ClusterOptions } from '../../../src/index.ts';
 import { backUp } from '../../../src/offline/back-up.ts';
 import { withDataDir } from '../../support/storage/data-dirs.ts';
 import { warningsOf } from '../../support/warnings.ts';
-import { entryOf, name, scriptedMachine } from './scripted-machine.ts';
+import { entryOf, name, scriptedMachine } from '../replicas/scripted-machine.ts';
 
 const test = suite('replicas: bytes in a data folder');
 const REFUSED = (error: { details: { reason?: string } }) => error.details.reason === 'replayDiffers';
