@@ -2,7 +2,7 @@
 
 package conclavetest
 
-const majorVersion = "3"
+const majorVersion = "4"
 
 // NodeStatus is a result of a call.
 type NodeStatus struct {
