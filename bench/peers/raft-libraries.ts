@@ -60,14 +60,15 @@ export function measureRaftLibraries({ quick }: { readonly quick: boolean }): Pr
     const { call } = await leaderChanges(cluster.store(), 'topic', STATE);
     const changes = await compare('update leader on 10,000 partitions', 'updateLeader', contender(call));
     await using defined = await startCluster({ nodes: 3, stateMachine: leadersMachine });
-    const commands = await compare("a definition's command", 'updateLeader', contender(changesOf(defined)));
+    const commands = await compare("a definition's command", 'updateLeader', contender(await changesOf(defined)));
     return [...writes, ...changes, ...commands];
   });
 }
 
 /** The same changes as `peers/go/partitions.go` makes. */
-function changesOf(cluster: Cluster): () => Promise<unknown> {
+async function changesOf(cluster: Cluster): Promise<() => Promise<unknown>> {
   const client = cluster.client(leaders);
+  for (let topic = 0; topic < STATE.topics; topic += 1) await client.fill(`topic-${topic}`, STATE.partitionsEach);
   let sequence = 0;
   return () => {
     sequence += 1;
