@@ -25,8 +25,8 @@ export function unifySnapshots(cluster: StoredCluster): string | null {
   const reason = source === leader ? 'which led last' : 'which has the newest snapshot';
   return (
     `The nodes' snapshots differed: ${describeStateDifference(difference)}. All nodes now have the state of node ${source}, ${reason}. ` +
-    `The other states are kept as ${files.join(' and ')}. If one of those is right, restore it into a new folder with conclave snapshot restore. ` +
-    'Correct the definition, so that it stores the same values on every node.'
+    `The other states are kept as ${files.join(' and ')}. ` +
+    'Correct the definition, and see "What is detected" in the guide operate.md.'
   );
 }
 

@@ -9,8 +9,8 @@ export class OvertakenReader extends UnreadableLog {
     return new ClusterError(
       'Compacted',
       `The state could not be read from etcd in ${MAX_DOWNLOADS} attempts: each time, etcd compacted its history ` +
-        'before the download had finished. The log is intact. Use a faster link, try again under fewer writes, ' +
-        "or raise etcd's --auto-compaction-retention.",
+        'before the download had finished. The log is intact. ' +
+        "Try again under fewer writes, or raise etcd's --auto-compaction-retention.",
     );
   }
 }

@@ -133,8 +133,9 @@ export class RegistryHost {
     const partition = await this.#brokers.getPartition(SCHEMAS_TOPIC, 0).catch(() => undefined);
     if (partition === undefined || partition.isr.length > 0) return;
     throw invalid(
-      `The schema registry cannot open its topic. ${SCHEMAS_TOPIC} has lost its messages, as it does in a restore, and needs an unclean election. ` +
-        'Start without the registry, and run conclave partition elect --unclean --all. Then restart with it, and register the schemas again.',
+      `The schema registry cannot open its topic. ${SCHEMAS_TOPIC} has lost its messages, and needs an unclean election. ` +
+        'Start without the registry, and run conclave partition elect --unclean --all. ' +
+        `See "Restore Kafka's metadata" in the guide run-brokers.md.`,
       { reason: 'needsUncleanElection' },
     );
   }
