@@ -133,9 +133,9 @@ export function messageOf(thrown: unknown): string {
   return isError(thrown) ? thrown.message : String(thrown);
 }
 
-/** Under Jest, `instanceof Error` is false for the errors of Node and of other threads. */
+/** Under Jest, `instanceof` fails for the errors of Node and of threads. `Error.isError()` fails for the latter. */
 export function isError(value: unknown): value is Error {
-  return value instanceof Error || Error.isError(value);
+  return value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
 }
 
 /** An error, its cause, and so on. Empty for any other value. */
