@@ -21,7 +21,6 @@ import { listTrackedFiles, readProjectFile, repositoryRoot } from '../support/pr
 
 const ADDRESS = 'https://github.com/Made-Up-Owner/no-such-repository';
 const GROUP = 'io.github.made-up-owner';
-const MODULE = 'github.com/Made-Up-Owner/no-such-repository/conclavetest/v3';
 
 const test = suite('a published release');
 const root = fileURLToPath(repositoryRoot);
@@ -31,6 +30,7 @@ const keyring = join(folder, 'keyring');
 const registries = new MockRegistries();
 const manifest = JSON.parse(must(readProjectFile('package.json'), 'it is there')) as { version: string };
 const { version } = manifest;
+const MODULE = `github.com/Made-Up-Owner/no-such-repository/conclavetest/v${Number.parseInt(version, 10)}`;
 const variables: Record<string, string> = {
   GH_TOKEN: 'github-secret',
   GPG_PASSPHRASE: 'open sesame',
