@@ -51,9 +51,7 @@ function act(world: World, administrator: Administrator, action: Action): void {
   if (leader === undefined || target === undefined) return;
   const change = transfers ? null : chooseChange(leader, target, world);
   if (!transfers && change === null) return;
-  administrator.requests += 1;
-  const id = administrator.requests;
-  administrator.open.set(id, { position: leader.position, instanceId: leader.instanceId, change });
+  const id = openRequest(administrator, leader, change);
   happened(world, change?.kind ?? 'transferLeadership', leader.position, position);
   countFault(world.faults, change === null ? 'leadershipTransfer' : 'membershipChange');
   const asked = (): string =>
@@ -62,6 +60,34 @@ function act(world: World, administrator: Administrator, action: Action): void {
   log(world, asked);
   if (change === null) deliver(world, leader, { kind: 'transferLeadership', id, to: target.member.id });
   else deliver(world, leader, { kind: 'changeMembership', id, change });
+}
+
+function openRequest(administrator: Administrator, leader: SimulatedNode, change: MembershipChange | null): number {
+  administrator.requests += 1;
+  administrator.open.set(administrator.requests, { position: leader.position, instanceId: leader.instanceId, change });
+  return administrator.requests;
+}
+
+/**
+ * As the host does, asks a diverged leader to hand over to a sound voter. Returns false if the leader has diverged and
+ * there is no such voter.
+ */
+export function replaceDivergedLeader(world: World, administrator: Administrator): boolean {
+  const leader = world.nodes.find((node) => node.leadership?.role === 'leader' && node.store?.isDiverged === true);
+  if (leader === undefined) return true;
+  const voters = leader.watch.configurations.at(-1)?.configuration.voters ?? [];
+  const target = world.nodes.find(({ member, store }) => includesMember(voters, member) && store?.isDiverged === false);
+  if (target === undefined) return false;
+  const isAsked = administrator.open
+    .values()
+    .some(({ position, instanceId }) => position === leader.position && instanceId === leader.instanceId);
+  if (!isAsked)
+    deliver(world, leader, {
+      kind: 'transferLeadership',
+      id: openRequest(administrator, leader, null),
+      to: target.member.id,
+    });
+  return true;
 }
 
 /** Chooses the next step for the chosen node. A member whose disk is gone has priority. */

@@ -28,6 +28,8 @@ export function runProbes(world: World, clients: Clients): void {
     probeWrite(world, leader, count % 2 === 1);
     probeRead(world, clients, leader, PORTS_MS);
   }
+  // A follower's read waits for the hashes of a sound leader.
+  if (leader.store?.isDiverged === true) return;
   // A follower may learn the commit index only with a heartbeat, which may be held if the follower is spare.
   const followerMs = (world.plan.heartbeatIntervalMs + 2 * LinkLimits.spareDelayMs) * leader.clockRate + PORTS_MS;
   for (const follower of followers.slice(0, 1)) probeRead(world, clients, follower, followerMs);

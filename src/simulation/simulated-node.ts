@@ -56,6 +56,7 @@ export interface StoreThread {
   readonly inbox: (() => void)[];
   /** The node's open admission, as far as the store knows. */
   readonly admission: number | null;
+  readonly isDiverged: boolean;
   post(message: StoreInput): void;
   takeSnapshot(): void;
 }

@@ -5,7 +5,13 @@
 import { drawFraction, createRandom } from '../base/random/random.ts';
 import type { Configuration, Member } from '../consensus/raft/messages.ts';
 import { randomOf } from './actions.ts';
-import { createAdministrator, noteRequestResult, startAdministrator, type Administrator } from './administrator.ts';
+import {
+  createAdministrator,
+  noteRequestResult,
+  replaceDivergedLeader,
+  startAdministrator,
+  type Administrator,
+} from './administrator.ts';
 import {
   areAllFenced,
   checkFence,
@@ -236,7 +242,7 @@ function runFaults({ world }: Cast): void {
   while (history.committed.length < plan.committedEntries && world.events < plan.maxEvents && happenNext(queue));
 }
 
-function runPeace({ world, clients, brokers }: Cast): void {
+function runPeace({ world, clients, administrator, brokers }: Cast): void {
   startPeace(world);
   const goal = Math.max(world.history.committed.length + 1, COUNTED_ENTRIES + 5);
   runUntil(world, () => world.history.committed.length >= goal, `commits up to ${goal}`);
@@ -244,5 +250,7 @@ function runPeace({ world, clients, brokers }: Cast): void {
   brokers.stopped = true;
   runUntil(world, () => isSettled(world) && areAllFenced(world), 'members apply all, silent brokers are fenced');
   compareAllStates(world);
-  runUntil(world, () => areReadsAnswered(world, clients), 'stores respond to confirmed reads');
+  // A read at a sound follower waits for hashes, which only a sound leader publishes.
+  const areReadsDone = (): boolean => areReadsAnswered(world, clients) || !replaceDivergedLeader(world, administrator);
+  runUntil(world, areReadsDone, 'stores respond to confirmed reads');
 }

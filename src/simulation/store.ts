@@ -81,6 +81,10 @@ export class SimulatedStore implements StoreThread {
     this.#store.attachClient(BROKER, (message) => this.#postClient(BROKER, message));
   }
 
+  get isDiverged(): boolean {
+    return this.#divergence?.isDiverged === true;
+  }
+
   post(message: StoreInput): void {
     const restoreMs = message.kind === 'snapshotWrite' && message.write.done ? this.#world.plan.syncMs : 0;
     this.#fromNode(restoreMs, () => deliverToStore(this.#world, this.#node, () => this.#receive(message)));
@@ -106,7 +110,7 @@ export class SimulatedStore implements StoreThread {
     }
     this.#store.receiveFromNode(message);
     // A diverged store sends no results.
-    if (this.#divergence?.isDiverged === true) this.#owedResults = 0;
+    if (this.isDiverged) this.#owedResults = 0;
     // Where replicas are compared, a read also waits for the leader's hashes.
     if (this.#world.checksProgress && this.#divergence === undefined) checkWaitingReads(node, this.#waitingReads);
     demand(
@@ -237,9 +241,9 @@ export class SimulatedStore implements StoreThread {
     return packPayloads(sealed);
   }
 
-  /** As the host does, it has the other nodes save their states. It ends no node, and leaves the lead where it is. */
+  /** As the host does, it has the other nodes save their states. It ends no node. */
   #followDivergence({ kind }: StoreToHost): void {
-    if (kind !== 'divergence' || this.#divergence?.isDiverged !== true) return;
+    if (kind !== 'divergence' || !this.isDiverged) return;
     countFault(this.#world.faults, 'divergedReplica');
     log(this.#world, () => `node ${this.#node.member.id} has diverged`);
     for (const other of this.#world.nodes) if (other !== this.#node) other.store?.takeSnapshot();

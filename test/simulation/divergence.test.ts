@@ -24,6 +24,11 @@ test('no seed violates a property, with or without a difference', () => {
   assert.ok(diverged > SEEDS / 5 && diverged < SEEDS, `${diverged} seeds with a divergence`);
 });
 
+test("a follower's read that waits under a diverged leader is answered once a sound node leads", () => {
+  for (const seed of [43, 218, 319])
+    assert.is(simulateDivergence({ seed }).failure?.message, undefined, `seed ${seed}`);
+});
+
 const results = resultsInTable();
 for (const [place, defect] of SEEDED_DEFECTS.entries()) {
   if (defect.detector !== 'divergence') continue;
