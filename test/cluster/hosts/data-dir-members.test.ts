@@ -78,8 +78,10 @@ test('a node that was killed can be removed, with its folder', () =>
 test('the next start uses the node again that was about to join and never became a member', () =>
   withDataDir(async (dataDir) => {
     await withCluster('interrupted', { dataDir }, async (cluster) => {
-      const { followers } = await leaderAndFollowers(cluster);
+      const { leader, followers } = await leaderAndFollowers(cluster);
       for (const id of followers) await cluster.node(id).kill();
+      // A leader would append the change, which the next start could commit.
+      await eventually(async () => (await cluster.node(leader).status()).role !== 'leader', 'the leader to step down');
       const adding = codeOf(cluster.addNode({ timeoutMs: 20_000 }));
       await eventually(() => cluster.nodeIds.includes(4), 'the new node');
       await cluster.stop();
