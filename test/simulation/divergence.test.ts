@@ -25,8 +25,11 @@ test('no seed violates a property, with or without a difference', () => {
 });
 
 test("a follower's read that waits under a diverged leader is answered once a sound node leads", () => {
-  for (const seed of [43, 218, 319])
-    assert.is(simulateDivergence({ seed }).failure?.message, undefined, `seed ${seed}`);
+  assert.is(simulateDivergence({ seed: 218 }).failure?.message, undefined);
+});
+
+test("a follower's read may wait while a diverged node still leads", () => {
+  for (const seed of [43, 319]) assert.is(simulateDivergence({ seed }).failure?.message, undefined, `seed ${seed}`);
 });
 
 const results = resultsInTable();
