@@ -2,8 +2,8 @@
  * The code on every page of the documentation works. Node runs each `js` and `ts` block as a separate program, in a
  * folder where `conclave` is installed. A block that names its file is kept under that name for the later blocks of its
  * page. A comment after `console.log` must be what that call prints. Tests also pass when they run twice. Each npm
- * script of a `sh` block exists. A part of a recipe runs with its recipe instead, `manual/pasted` runs the `conclave`
- * commands, and `typescript-pages.test.ts` checks the types.
+ * script of a `sh` block exists, and each `npm init` makes a project of ES modules. A part of a recipe runs with its
+ * recipe instead, `manual/pasted` runs the `conclave` commands, and `typescript-pages.test.ts` checks the types.
  * @long It runs the programs of the pages, and in full also those of `ONLY_IN_FULL`.
  */
 import { execFile } from 'node:child_process';
@@ -34,7 +34,7 @@ const RUN_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
 
 /** Further pages about Kafka's brokers, its metadata and the benchmark. */
 const ONLY_IN_FULL =
-  /\/(benchmarks|between-tests|concepts|drill.*|embed|groups|launchers|messages|metadata|retries|formats\/README)\.md$/;
+  /\/(benchmarks|between-tests|concepts|drill.*|groups|launchers|messages|metadata|retries|formats\/README)\.md$/;
 
 const DECLARES_TEST = /^test\(/m;
 
@@ -111,6 +111,14 @@ for (const { path, blocks } of pages) {
     examples(`${path}: the tests at line ${line} pass twice in one file`, async () => {
       const twice = code.replace(new RegExp(DECLARES_TEST, 'gm'), 'for (const round of [1, 2]) test(');
       assert.equal(await runExample(join(folder, path.replaceAll('/', '-')), `twice-${line}.${language}`, twice), []);
+    });
+
+  for (const line of shell.flatMap((code) => code.match(/^npm init .*/gm) ?? []))
+    examples(`${path}: its new project takes a .ts file for an ES module`, async () => {
+      const cwd = mkdtempSync(join(folder, 'project-'));
+      await run('sh', ['-ec', line], { ...deadline, cwd });
+      writeFileSync(join(cwd, 'main.ts'), "import 'node:fs';");
+      await run(process.execPath, ['main.ts'], { ...deadline, cwd });
     });
 
   const named = Array.from(shell.join('\n').matchAll(/\bnpm run ([\w-]+)/g), ([, name = '']) => name);
