@@ -1,6 +1,8 @@
 /** The manual's references are those of the code, and its examples are those of the recipes, which other tests run. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { packageVersion } from '../../../src/base/versions/package-version.ts';
+import { majorOf } from '../../../src/cli/same-major.ts';
 import { readCodeBlocks, readPages, type Page } from '../../support/project/pages.ts';
 import { hasGeneratedParts, readRecipe, withCurrentParts } from './generated-parts.ts';
 
@@ -60,6 +62,11 @@ test('the guides take their Python, Java and Go from tests that run', () => {
         .map(({ line }) => `${page.path}:${line}`);
     });
   assert.equal(untested, []);
+});
+
+test("the pages name the Go module with the package's major version", () => {
+  const named = pages.flatMap(({ text }) => text.match(/(?<=\bconclavetest\/v)\d+/g) ?? []);
+  assert.equal([...new Set(named.map(Number))], [majorOf(packageVersion())]);
 });
 
 test.run();
