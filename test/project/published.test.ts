@@ -154,7 +154,9 @@ test('the wheel and the tarball name the address, and publint finds nothing', as
   await run(folder, 'tar', 'xf', tarball, 'package/package.json', 'package/README.md');
   const { homepage, repository } = JSON.parse(inFolder('package/package.json')) as Record<string, unknown>;
   assert.equal([homepage, repository], [ADDRESS, { type: 'git', url: `git+${ADDRESS}.git` }]);
-  assert.match(inFolder('package/README.md'), 'npm install --save-dev conclave@npm:conclave-kafka\n');
+  const readme = inFolder('package/README.md');
+  assert.match(readme, /In a new folder[^#]*\nnpm install --save-dev conclave@npm:conclave-kafka\n[^#]*CommonJS/);
+  assert.not.match(readme, 'not on npm yet');
 });
 
 test('the bundle has what Maven Central requires: sources, Javadoc, checksums, signatures and metadata', async () => {

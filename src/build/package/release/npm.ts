@@ -15,8 +15,9 @@ interface Known {
 /** The README for npm. Installing under an alias keeps every `import ... from 'conclave'` in the manual valid. */
 function readmeFor(name: string): string {
   const command = `npm install --save-dev ${name === 'conclave' ? name : `conclave@npm:${name}`}`;
-  const section = `## Install\n\n\`\`\`sh\nnpm pkg set type=module\n${command}\n\`\`\`\n\n`;
-  return readText('README.md').replace(/^## Install\n[^]*?(?=^## )/m, section);
+  return readText('README.md')
+    .replace(/(?<=^## Install\n\n)[^]*?(?=^In a new folder)/m, 'Conclave needs Node 26 or later. ')
+    .replace(/^npm install .*\.tgz$/m, command);
 }
 
 /** Returns a function that runs npm with the token, which npm itself reads from the environment. */
