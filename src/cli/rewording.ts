@@ -8,7 +8,6 @@ const FORCE = 'conclave snapshot force --accept-data-loss';
 const UPGRADE = 'conclave upgrade --url URL';
 
 const COMMAND_ADVICE: Readonly<Record<AdviceName, string>> = {
-  startUncompared: 'start conclave up once with --no-compare-results',
   forceMethod: FORCE,
   proposalTimeout: 'Keep less in the state, or let calls wait longer with the header Conclave-Timeout-Ms.',
   maxPendingCalls: 'start conclave up with --max-pending-calls',
@@ -35,7 +34,6 @@ const MAJORITY_REMEDIES = {
 const ADVICE_BY_REASON = new Map<unknown, readonly AdviceName[]>([
   ['forcedSnapshot', ['forceMethod']],
   ['notInVersion', ['upgrade', 'upgradeForCommand']],
-  ['replayDiffers', ['startUncompared']],
   ['slowSyncs', ['electionTimeout']],
   ['startTimeout', ['startTimeout']],
   ['tls', ['tlsFiles']],

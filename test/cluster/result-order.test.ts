@@ -92,7 +92,7 @@ for (const [cause, fault] of [
       const leader = await cluster.waitForLeader();
       for (const id of cluster.nodeIds) if (id !== leader.id) await fault(cluster, id);
       const naming = (method: string) => ({
-        message: new RegExp(`timeout was 50 ms. The call was ${method}\\(\\). .*majority.* 2 of 3 voters: ${cause}`),
+        message: new RegExp(`timeout of ${method}\\(\\) was 50 ms. .*majority.* 2 of 3 voters: ${cause}`),
       });
       await rejects(store.deleteTopic('events', { timeoutMs: 50 }), naming('deleteTopic'));
       await rejects(store.groups.list({ timeoutMs: 50 }), naming('groups.list'));

@@ -10,6 +10,7 @@ import { decodeSnapshot } from '../../src/definitions/snapshots/snapshot.ts';
 import { defineStateMachine } from '../../src/definitions/state-machine.ts';
 import { createUpgradeWorkload } from '../simulation/detectors/upgrades.ts';
 import { v1, v2, v2Alone, v3 } from '../support/machines/till.ts';
+import { isShortError } from '../support/short-errors.ts';
 import { command, query, restoredFrom } from './replicas.ts';
 
 const test = suite('the versions of a definition');
@@ -184,7 +185,7 @@ test('an upgrade is refused if a collection would not have its declared type', (
 
 test('a renamed field refuses a start, but not a replica that runs', () => {
   const renamed = defineStateMachine({ ...v2, version: 1, previous: undefined, migrate: undefined });
-  const refusal = /state\.euros, but .* state\.cents instead.*migrate\(\)/;
+  const refusal = isShortError(/state\.euros, but .* state\.cents instead.*migrate\(\).*"Write the new version"/);
   assert.throws(() => restoredFrom(snapshotWith(70), renamed), refusal);
   assert.throws(() => restoredFrom(snapshotWith(70), defineStateMachine({ ...v2, previous: renamed })), refusal);
   const running = renamed();

@@ -12,6 +12,7 @@ import { keysInEtcd } from '../support/etcd/etcd-gateway.ts';
 import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.ts';
 import till from '../support/machines/till-machine.ts';
 import { warningsOf } from '../support/warnings.ts';
+import { isShortError } from '../support/short-errors.ts';
 
 const test = suite('a changed definition on etcd');
 const onCluster = onEtcd(test, 'a changed definition on etcd', { size: 1 });
@@ -52,10 +53,11 @@ onCluster('a process notices a differing result, live and in a replay, and saves
     await eventually(async () => !(await live.status()).healthy, 'the live process to notice');
     await rejects(connect(etcd, '/differs', 'fixed'), {
       code: 'InvalidArgument',
-      message:
-        /start is refused.*"pay" at log index \d+.*former code.*not deterministic.*compareResults: false.*"A refused start"/,
+      message: /start is refused.*"pay" at log index \d+.*former code.*nothing has changed.*"A refused start"/,
     });
     assert.equal((await live.status()).divergence, divergence);
+    assert.match((await live.status()).problems.join(), 'the sound replicas are the processes that are still ready');
+    await rejects(live.client(till).balance(), isShortError(/has diverged.*"Diverged replicas"/));
     assert.is(await live.client(till, { consistency: 'local' }).balance(), 70);
     await rejects(live.takeSnapshot(), { code: 'InvalidArgument', message: /diverged/ });
     assert.is((await writer.status()).snapshotIndex, snapshotIndex);
@@ -64,7 +66,7 @@ onCluster('a process notices a differing result, live and in a replay, and saves
     for (const replica of [writer, reworded, unchecked]) assert.is((await replica.status()).divergence, undefined);
   });
   assert.is(warnings.length, 1);
-  assert.match(warnings.join(), /the command "pay" at log index \d+ has another result.*the sound replicas are/);
+  assert.match(warnings.join(), /the command "pay" at log index \d+ has another result.*"Diverged replicas"/);
 });
 
 onCluster('etcd has the hash of each command before it is acknowledged, so that a kill loses none', async (etcd) => {

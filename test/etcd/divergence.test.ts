@@ -56,7 +56,7 @@ onCluster('a diverged controller resigns, and the healthy process saves the snap
 onCluster('a diverged process refuses all but local reads', async (etcd) => {
   const refusal = {
     code: 'InvalidArgument',
-    message: /the sound replicas are.*restart all replicas.*usual causes/,
+    message: /has diverged.*stop all replicas cleanly.*"Diverged replicas"/,
     details: { reason: 'diverged', index: 4 },
   };
   await warningsOf(async () => {

@@ -179,7 +179,7 @@ onCluster(
         ])
           assert.is((await ask(service, route)).status, 200, route);
         const call = (...flags: string[]) => runInProcess(['call', 'amounts', '--url', service.url, ...flags]);
-        assert.match((await call()).stderr, /has diverged.*restart all replicas/);
+        assert.match((await call()).stderr, /has diverged.*stop all replicas cleanly/);
         assert.is((await call('--local')).stdout, '[]\n');
       });
     });

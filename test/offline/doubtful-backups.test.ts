@@ -21,6 +21,7 @@ import ledger from '../support/machines/ledger-machine.ts';
 import { moduleOf, v1, v2 } from '../support/machines/till.ts';
 import { withService } from '../support/service/service.ts';
 import { withDataDir } from '../support/storage/data-dirs.ts';
+import { assertShort } from '../support/short-errors.ts';
 
 const test = suite('doubtful backups');
 const onCluster = onEtcd(test, 'doubtful backups', { size: 1 });
@@ -35,6 +36,7 @@ async function assertDoubtful(folder: string, cause: RegExp, save: (file: string
   const failure = await save(file);
   assert.match(failure, `saved as ${file}.doubtful`);
   assert.match(failure, cause);
+  assertShort(failure);
   assert.is(fs.readFileSync(file, 'utf8'), 'earlier');
   assert.ok((await inspectSnapshot(`${file}.doubtful`)).index > 0);
   fs.rmSync(`${file}.doubtful`);

@@ -13,6 +13,7 @@ import { withDataDir } from '../support/storage/data-dirs.ts';
 import { warningsOf } from '../support/warnings.ts';
 import { readFixture, restoreFiles, type KeptFile } from './fixture.ts';
 import board from '../definitions/board-machine.ts';
+import { isShortError } from '../support/short-errors.ts';
 
 const test = suite('a data folder of a definition');
 /** Version 1.1.0, the first with `result-hashes`. */
@@ -44,7 +45,7 @@ for (const commit of ['e3119a39', '8f973b3e', WITH_HASHES, 'b917b637', FORMAT_3,
 for (const commit of [WITH_HASHES, FORMAT_3, FORMAT_4]) {
   test(`the hashes of ${commit} still expose a changed command, and a changed migration`, async () => {
     const replay = (change: string) => open(commit, `version=2&${change}`, (cluster) => cluster.waitForHealthy());
-    await rejects(replay('refused=2'), /"add" at log index \d+ has another result/);
+    await rejects(replay('refused=2'), isShortError(/"add" at log index \d+ has another result/));
     await rejects(replay('skewed'), /migrate\(\) at log index/);
   });
 }
@@ -83,7 +84,10 @@ test('a command that threw with the immer of 1.2.0 succeeds in a replay, which m
     restoreFiles(readFixture('board-95c717c8') as KeptFile[], dataDir);
     const stateMachine = new URL('../definitions/board-machine.ts', import.meta.url);
     const options = { dataDir, stateMachine, proposalTimeoutMs: 60_000 };
-    await rejects(startTestCluster(options), /"remove" at log index \d+ has another result/);
+    await rejects(
+      startTestCluster(options),
+      isShortError(/"remove" at log index \d+ has another result.*"A refused start"/),
+    );
     await withCluster('board', { ...options, compareResults: false }, async (cluster) =>
       assert.equal(await cluster.client(board).cards(), [{ id: 2 }]),
     );

@@ -3,14 +3,13 @@
  * an error's `details` which entries the message has.
  */
 export const ADVICE = {
-  startUncompared: 'start once with compareResults: false',
   forceMethod: 'takeSnapshot({ force: true })',
   proposalTimeout: 'Keep less in the state, or set a larger proposalTimeoutMs.',
   maxPendingCalls: 'set maxPendingCalls to',
   startTimeout: 'Set a larger startTimeoutMs to allow more time.',
   electionTimeout:
     'Check the disk. If it is only slow, raise electionTimeoutMs to several times the duration of a sync.',
-  requestId: 'Retry it with the same request id. The error has it as details.requestId.',
+  requestId: 'Retry it with the request id in details.requestId.',
   tlsFiles: 'check caFile, certFile and keyFile',
   restartBroker: 'Use restart().',
   upgrade: 'Call upgrade()',

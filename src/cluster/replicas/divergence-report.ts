@@ -1,4 +1,4 @@
-/** What the status says of Raft nodes that have diverged. Pure. */
+/** What the status and errors say of Raft nodes that have diverged. Pure. */
 import { describeDifference, type ResultDifference } from '../../consensus/state-machine/result-difference.ts';
 
 /** Its index and command are those of the earliest difference. */
@@ -14,13 +14,24 @@ export interface NodeDivergence extends ResultDifference {
 type IsStopped = (id: number) => boolean;
 
 export function describeDivergedNodes(divergence: NodeDivergence, isStopped: IsStopped): string {
-  const { nodes, soundNodes, refusesCommands } = divergence;
-  const clauses = [
-    `${nameNodes(nodes, 'has', 'have')} diverged: ${describeDifference(divergence)}`,
-    describeSoundNodes(soundNodes, isStopped),
-  ];
+  const { soundNodes, refusesCommands } = divergence;
+  const clauses = [locateDivergence(divergence), describeSoundNodes(soundNodes, isStopped)];
   if (refusesCommands) clauses.push('commands are refused, since at least half of the voters have diverged');
   return clauses.join('; ');
+}
+
+/** The nodes and the place, for an error. */
+export function locateDivergence(divergence: NodeDivergence): string {
+  return `${nameNodes(divergence.nodes, 'has', 'have')} diverged: ${describeDifference(divergence)}`;
+}
+
+/** Why a call is refused. The sound nodes are named only if none runs, since they would otherwise serve a query. */
+export function explainRefusedCall(divergence: NodeDivergence, isStopped: IsStopped): string {
+  // A path can contain keys of the state, which a caller must not see.
+  const { path: _path, ...shown } = divergence;
+  const { soundNodes, refusesCommands } = divergence;
+  if (soundNodes.every(isStopped)) return `${locateDivergence(shown)}; ${describeSoundNodes(soundNodes, isStopped)}`;
+  return refusesCommands ? `commands are refused, since ${locateDivergence(shown)}` : locateDivergence(shown);
 }
 
 /** Only the nodes, for a place with little room. */

@@ -10,7 +10,12 @@ import type { EventFeed } from '../events.ts';
 import { LAST_SNAPSHOT_TIMEOUT_MS } from '../hosts/last-snapshot.ts';
 import type { NodeHost } from '../hosts/node-host.ts';
 import type { LeadershipHost } from '../leadership/leadership-host.ts';
-import { describeDivergedNodes, type NodeDivergence } from './divergence-report.ts';
+import {
+  describeDivergedNodes,
+  explainRefusedCall,
+  locateDivergence,
+  type NodeDivergence,
+} from './divergence-report.ts';
 
 export interface DivergenceHost extends Omit<LeadershipHost, 'divergence'> {
   readonly events: EventFeed;
@@ -58,7 +63,7 @@ export class Divergence {
   refusal(refused?: string): ClusterError | null {
     const report = this.report();
     if (report === null) return null;
-    const description = this.#describe(report);
+    const description = locateDivergence(report);
     return refuseDiverged(
       refused === undefined ? description : `${refused}, since ${description}`,
       report,
@@ -77,7 +82,7 @@ export class Divergence {
     const report = this.report();
     if (report === null || this.has(id) || this.#runningSoundNodes().some((node) => node.id !== id)) return;
     throw invalid(
-      `Node ${id} cannot be ${action}, since it may be the last sound node: ${this.#describe(report)}. ` +
+      `Node ${id} cannot be ${action}, since it may be the last sound node: ${locateDivergence(report)}. ` +
         'First restart the other nodes, so that they take its snapshot.',
       { reason: 'diverged', index: report.index },
     );
@@ -109,7 +114,10 @@ export class Divergence {
     const soundNodes = this.#soundNodes().map(({ id }) => id);
     const { kind: _kind, ...place } = difference;
     for (const node of added) {
-      const message = this.#describe({ ...difference, nodes: [node], soundNodes, refusesCommands: false });
+      const message = describeDivergedNodes(
+        { ...difference, nodes: [node], soundNodes, refusesCommands: false },
+        this.#isStopped,
+      );
       events.emit('node', { node, change: 'diverged', ...place, soundNodes, message });
     }
     const refusal = isFirst ? this.refusal() : null;
@@ -142,14 +150,10 @@ export class Divergence {
     await Promise.allSettled(stores.map((store) => store.within(LAST_SNAPSHOT_TIMEOUT_MS).takeSnapshot()));
   }
 
-  #describe(report: NodeDivergence): string {
-    return describeDivergedNodes(report, (id) => this.#host.nodes.get(id)?.instance === null);
-  }
+  readonly #isStopped = (id: number): boolean => this.#host.nodes.get(id)?.instance === null;
 
-  /** A path can contain keys of the state, which a caller must not see. */
   #refuseCall(report: NodeDivergence): ClusterError {
-    const { path: _path, ...shown } = report;
-    return refuseDiverged(this.#describe(shown), report, this.advice);
+    return refuseDiverged(explainRefusedCall(report, this.#isStopped), report, this.advice);
   }
 
   #soundNodes(): NodeHost[] {

@@ -10,8 +10,8 @@ export interface StateDifference {
 
 /** A wiped node would adopt the snapshot of any other node, also a wrong one. */
 export const RECOVER_FROM_NODE =
-  'Correct the cause, and copy the data folder while the cluster is stopped. Then run ' +
-  'conclave recover --data FOLDER --from-node ID --accept-data-loss to give all nodes the state of the right one.';
+  'Correct the cause, and run conclave recover from the right node. ' +
+  'See "Override the acknowledged state" in the guide operate.md.';
 
 function describeGroups(groups: StateDifference['groups']): string {
   return groups.map((nodes) => `${nodes.length === 1 ? 'node' : 'nodes'} ${nodes.join(' and ')}`).join(' versus ');

@@ -11,6 +11,7 @@ import { withCluster } from '../../support/clusters.ts';
 import { readCodeBlocks } from '../../support/project/pages.ts';
 import { readProjectFile } from '../../support/project/repository.ts';
 import { withDataDir } from '../../support/storage/data-dirs.ts';
+import { assertShort } from '../../support/short-errors.ts';
 
 const test = suite('the restore of a cluster with brokers');
 const OPTIONS = { nodes: 1, brokers: 1, schemaRegistry: true, proposalTimeoutMs: 60_000 };
@@ -36,6 +37,7 @@ test('the printed commands are those of the guide, and let a group read every ne
     const refused = await runCommand([...WITH_REGISTRY, '--data', dataDir]);
     assert.is(refused.exitCode, 1);
     assert.match(refused.stderr, /Start without the registry, .*--unclean --all/);
+    assertShort(refused.stderr);
     await withUp(['--port=0', '--data', dataDir], async ({ url }) => {
       for (const command of commands) await printedInProcess(...command.split(' '), '--url', url);
     });

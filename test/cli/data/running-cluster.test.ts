@@ -49,7 +49,10 @@ test('diverged nodes are shown, and recover gives all the state of the chosen on
     await whileUp([...flags, '--no-compare-results'], async (...at) => {
       const { exitCode, stdout } = await runInProcess(['verify', ...at]);
       assert.is(exitCode, 1);
-      assert.match(stdout, /state\.pages\.get\(7\) differs .* nodes 1 and 3 versus node 2\n.*recover --data/);
+      assert.match(
+        stdout,
+        /state\.pages\.get\(7\) differs .* nodes 1 and 3 versus node 2\n.*conclave recover.*"Override the acknowledged state"/,
+      );
     });
     const recovery = await runInProcess(['recover', `--data=${dataDir}`, '--from-node=2', '--accept-data-loss']);
     assert.match(`${recovery.exitCode} ${recovery.stderr}`, /^0 .*this\.index can repeat/);
@@ -69,7 +72,7 @@ test('verify, status and health name the diverged node, the sound ones and the s
       for (const command of ['verify', 'status', 'health']) {
         const { stdout } = await runInProcess([command, ...at]);
         assert.match(stdout, /ode 2 has diverged: the command "drift" at log index \d+.*nodes 1 and 3 are sound/);
-        assert.match(stdout, /stop all nodes.*see "Diverged replicas"/);
+        assert.match(stdout, /stop all nodes.*See "Diverged replicas"/);
       }
     });
   }));
@@ -80,10 +83,7 @@ test('after a replay that differs, a start with the old code has the acknowledge
     const flags = [moduleIn(folder, 'refused=5'), `--data=${dataDir}`];
     await withCluster('write', { ...OPTIONS, dataDir, nodes: 1 }, (cluster) => cluster.client(ledger).add(5));
     removeSnapshots(dataDir);
-    await rejects(
-      whileUp(flags),
-      /"add" at log index \d+ has another.*start conclave up once with --no-compare-results/,
-    );
+    await rejects(whileUp(flags), /"add" at log index \d+ has another.*former code.*"A refused start"/);
     assert.not.match(await whileUp([...flags, '--no-compare-results']), 'differs');
     moduleIn(folder);
     await whileUp(flags, async (...at) => assert.match(await printedInProcess('call', 'amounts', ...at), '5'));

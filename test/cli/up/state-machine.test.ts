@@ -138,7 +138,7 @@ test("call's help has the default timeout, and its errors name commands and flag
     cluster.child.kill('SIGKILL'),
   );
   await cluster.ended;
-  assert.match(stderr, 'The timeout was 5000 ms');
+  assert.match(stderr, /The timeout of \w+\(\) was 5000 ms/);
   const help = (await inProcess('call', '--help')).stdout.replace(/\s+/g, ' ');
   assert.equal(
     [help.includes('default: 5s'), stderr.includes('with conclave node resume'), stderr.includes('details.requestId')],

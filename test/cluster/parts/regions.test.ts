@@ -134,7 +134,7 @@ test('a call that is too short for an election names both timeouts', () =>
     await (await cluster.waitForLeader()).pause();
     await rejects(
       cluster.store().listBrokers({ timeoutMs: 20 }),
-      /timeout was 20 ms.*too short for an election.*election timeout of 60000 ms/,
+      /timeout of \w+\(\) was 20 ms.*too short for an election.*election timeout of 60000 ms/,
     );
   }));
 

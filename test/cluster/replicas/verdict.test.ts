@@ -16,11 +16,13 @@ import { ask, withService } from '../../support/service/service.ts';
 import { rewriteSnapshot } from '../../support/storage/damaged-files.ts';
 import { withDataDir } from '../../support/storage/data-dirs.ts';
 import { warningsOf } from '../../support/warnings.ts';
+import { isShortError } from '../../support/short-errors.ts';
 import { entryOf, scriptedMachine } from './scripted-machine.ts';
 
 const test = suite('replicas: the verdict');
 const DIVERGED = (error: { code: string; details: { reason?: string } }) =>
   error.code === 'InvalidArgument' && error.details.reason === 'diverged';
+const SHORT_ADVICE = isShortError(/diverged: .* See "Diverged replicas" in the guide operate\.md\.$/);
 
 /** Node 1 leads at first. Resolves with the warnings. */
 function run(options: ClusterOptions, body: (cluster: Cluster) => Promise<unknown>): Promise<string[]> {
@@ -64,8 +66,8 @@ test('a diverged minority serves only local reads, gets no lead, and is sound af
     await rejects(idsOn(cluster, 2), DIVERGED);
     await rejects(cluster.client(orders, { node: 2 }).hit(), DIVERGED);
     assert.equal(await cluster.client(orders, { node: 2, consistency: 'local' }).ids(), ['odd']);
-    await rejects(cluster.transferLeadership(2), DIVERGED);
-    await rejects(cluster.node(2).takeSnapshot(), DIVERGED);
+    await rejects(cluster.transferLeadership(2), (error: never) => DIVERGED(error) && SHORT_ADVICE(error));
+    await rejects(cluster.node(2).takeSnapshot(), (error: never) => DIVERGED(error) && SHORT_ADVICE(error));
     await cluster.node(1).stop();
     assert.is((await cluster.waitForLeader()).id, 3);
     await cluster.node(1).restart();
@@ -87,7 +89,11 @@ test('with half of the voters diverged, commands are refused, and queries and ba
       await untilDiverged(cluster, [2]);
       await rejects(
         client.hit(),
-        /Node 2 has diverged.*"place" at log index \d+.*node 1 is sound; commands are refused/,
+        isShortError(/Commands are refused, since node 2 has diverged.*"place" at log index \d+.*"Diverged replicas"/),
+      );
+      assert.match(
+        (await cluster.status()).problems.join(),
+        /node 1 is sound; commands are refused.*half of the voters/,
       );
       assert.equal(await client.ids(), [id]);
       await checkReadiness(cluster, 503);
@@ -111,10 +117,10 @@ test('a diverged leader serves nothing, and hands the lead to a sound node that 
     await cluster.node(1).stop();
     await cluster.waitForLeader();
     await rejects(client.ids(), DIVERGED);
-    await rejects(client.hit(), /node 1 is sound, but stopped/);
+    await rejects(client.hit(), isShortError(/node 1 is sound, but stopped/));
     assert.match((await cluster.status()).problems.join(), 'node 1 is sound, but stopped');
     await rejects(watched.next(), DIVERGED);
-    await rejects(cluster.node(1).restart({ wipe: true }), /cannot be wiped.*last sound node/);
+    await rejects(cluster.node(1).restart({ wipe: true }), isShortError(/cannot be wiped.*last sound node/));
     await cluster.node(1).restart();
     assert.equal(await client.ids(), [id]);
     const isHandedOver = () =>
@@ -278,6 +284,7 @@ test('without a data folder, the advice keeps the process and its acknowledged s
     await untilDiverged(cluster, [2, 3]);
     const { reasons } = await cluster.status();
     assert.match(reasons.find(({ reason }) => reason === 'divergedNodes')?.advice ?? '', /Keep this process running/);
+    await rejects(cluster.waitForHealthy(), SHORT_ADVICE);
     const nodes = [1, 2, 3].map((id) => cluster.node(id));
     for (const node of nodes) await node.stop();
     await Promise.all(nodes.toReversed().map((node) => node.restart()));
@@ -285,7 +292,7 @@ test('without a data folder, the advice keeps the process and its acknowledged s
     for (const { id } of nodes) assert.equal(await idsOn(cluster, id), ['usual']);
   });
   assert.match(warning ?? '', /Keep this process running.*stop all nodes, and only then start them/);
-  assert.not.match(warning ?? '', /restart all replicas/);
+  assert.not.match(warning ?? '', /stop all replicas/);
 });
 
 test.run();

@@ -154,7 +154,7 @@ test(
     const { message } = await rejection(bench.read('b', { timeoutMs: 20 }), 'Timeout');
     assert.is(
       message,
-      'Timed out before the call could complete. Node 1 was the leader. The timeout was 20 ms. The call was query().',
+      'Timed out before the call could complete. Node 1 was the leader. The timeout of query() was 20 ms.',
     );
     const controller = new AbortController();
     const aborted = bench.read('c', { signal: controller.signal });
