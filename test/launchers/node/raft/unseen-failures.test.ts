@@ -38,7 +38,9 @@ test('a divergence shows the call that caused it, and an earlier status does not
 
 test('a divergence in a far region is found, although the last entry takes over a second to get there', () =>
   rejects(
-    asOneTest({ ...OPTIONS, regions: [[1, 2]], linkDelayMs: 1_100 }, (cluster) => cluster.propose(DIVERGE)),
+    asOneTest({ ...OPTIONS, regions: [[1, 2]], linkDelayMs: 1_100, preferredLeaders: [1, 2] }, (cluster) =>
+      cluster.propose(DIVERGE),
+    ),
     /Node 3 has diverged/,
   ));
 
