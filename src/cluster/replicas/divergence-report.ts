@@ -25,13 +25,12 @@ export function locateDivergence(divergence: NodeDivergence): string {
   return `${nameNodes(divergence.nodes, 'has', 'have')} diverged: ${describeDifference(divergence)}`;
 }
 
-/** Why a call is refused. The sound nodes are named only if none runs, since they would otherwise serve a query. */
-export function explainRefusedCall(divergence: NodeDivergence, isStopped: IsStopped): string {
-  // A path can contain keys of the state, which a caller must not see.
-  const { path: _path, ...shown } = divergence;
+/** For a warning or a refused call. It names the sound nodes only if none runs, so that none can serve a query. */
+export function explainDivergence(divergence: NodeDivergence, isStopped: IsStopped): string {
   const { soundNodes, refusesCommands } = divergence;
-  if (soundNodes.every(isStopped)) return `${locateDivergence(shown)}; ${describeSoundNodes(soundNodes, isStopped)}`;
-  return refusesCommands ? `commands are refused, since ${locateDivergence(shown)}` : locateDivergence(shown);
+  const place = locateDivergence(divergence);
+  if (soundNodes.every(isStopped)) return `${place}; ${describeSoundNodes(soundNodes, isStopped)}`;
+  return refusesCommands ? `${place}; commands are refused` : place;
 }
 
 /** Only the nodes, for a place with little room. */

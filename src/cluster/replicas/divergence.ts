@@ -12,7 +12,7 @@ import type { NodeHost } from '../hosts/node-host.ts';
 import type { LeadershipHost } from '../leadership/leadership-host.ts';
 import {
   describeDivergedNodes,
-  explainRefusedCall,
+  explainDivergence,
   locateDivergence,
   type NodeDivergence,
 } from './divergence-report.ts';
@@ -63,12 +63,11 @@ export class Divergence {
   refusal(refused?: string): ClusterError | null {
     const report = this.report();
     if (report === null) return null;
-    const description = locateDivergence(report);
-    return refuseDiverged(
-      refused === undefined ? description : `${refused}, since ${description}`,
-      report,
-      this.advice,
-    );
+    const description =
+      refused === undefined
+        ? explainDivergence(report, this.#isStopped)
+        : `${refused}, since ${locateDivergence(report)}`;
+    return refuseDiverged(description, report, this.advice);
   }
 
   /** Throws if this node has diverged. */
@@ -152,8 +151,10 @@ export class Divergence {
 
   readonly #isStopped = (id: number): boolean => this.#host.nodes.get(id)?.instance === null;
 
+  /** A path can contain keys of the state, which a caller must not see. */
   #refuseCall(report: NodeDivergence): ClusterError {
-    return refuseDiverged(explainRefusedCall(report, this.#isStopped), report, this.advice);
+    const { path: _path, ...shown } = report;
+    return refuseDiverged(explainDivergence(shown, this.#isStopped), report, this.advice);
   }
 
   #soundNodes(): NodeHost[] {

@@ -89,7 +89,7 @@ test('with half of the voters diverged, commands are refused, and queries and ba
       await untilDiverged(cluster, [2]);
       await rejects(
         client.hit(),
-        isShortError(/Commands are refused, since node 2 has diverged.*"place" at log index \d+.*"Diverged replicas"/),
+        isShortError(/^Node 2 has diverged.*"place" at log index \d+.*; commands are refused\./),
       );
       assert.match(
         (await cluster.status()).problems.join(),
