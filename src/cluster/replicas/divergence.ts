@@ -137,8 +137,9 @@ export class Divergence {
     const report = this.report();
     if (report === null || this.#host.stopped) return;
     const { nodes: nodeIds, refusesCommands } = report;
-    const toError = (): ClusterError => this.#refuseCall(this.report() ?? report);
-    this.#host.router.setDivergence({ nodeIds, refusesCommands, toError });
+    const describe = (): string => this.#describeToCaller(this.report() ?? report);
+    const toError = (): ClusterError => refuseDiverged(describe(), this.report() ?? report, this.advice);
+    this.#host.router.setDivergence({ nodeIds, refusesCommands, describe, toError });
     this.#host.keeper.wake();
     for (const node of this.#host.nodes.values()) if (!this.has(node.id)) void saveLog(node);
   }
@@ -152,9 +153,8 @@ export class Divergence {
   readonly #isStopped = (id: number): boolean => this.#host.nodes.get(id)?.instance === null;
 
   /** A path can contain keys of the state, which a caller must not see. */
-  #refuseCall(report: NodeDivergence): ClusterError {
-    const { path: _path, ...shown } = report;
-    return refuseDiverged(explainDivergence(shown, this.#isStopped), report, this.advice);
+  #describeToCaller({ path: _path, ...shown }: NodeDivergence): string {
+    return explainDivergence(shown, this.#isStopped);
   }
 
   #soundNodes(): NodeHost[] {

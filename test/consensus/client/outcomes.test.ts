@@ -8,10 +8,11 @@ import type { Overload } from '../../../src/consensus/client/load-gate.ts';
 import { endedByDivergence, outcomeUnknown, withTimeoutCauses } from '../../../src/consensus/client/outcomes.ts';
 import { OverloadReport } from '../../../src/consensus/client/overload-report.ts';
 import type { Write } from '../../../src/consensus/client/write.ts';
+import { describeDivergedProcess } from '../../../src/consensus/state-machine/divergence-advice.ts';
 import { assertShort } from '../../support/short-errors.ts';
 
 const test = suite('outcomes');
-const write = { options: { requestId: 'order-7' } } as Write;
+const write = { options: { requestId: 'order-7' } } as unknown as Write;
 const call = { calledAtMs: 100, deadline: 400, method: 'work(ms)' } as TimedCall;
 const causes = { call, stall: null, lostMajority: null, overload: null };
 
@@ -36,9 +37,13 @@ test('a timeout of an unnamed call has only its duration', () => {
 });
 
 test('a sent write that a divergence ends stays unknown, and its next step is the retry', () => {
-  const { code, message, details } = endedByDivergence(outcomeUnknown(write, 'Stopped'));
+  const divergence = describeDivergedProcess({ kind: 'entry', index: 4, command: 'add' });
+  const { code, message, details } = endedByDivergence(outcomeUnknown(write, 'Stopped'), divergence);
   assert.equal([code, details['requestId']], ['OutcomeUnknown', 'order-7']);
-  assert.match(message, /has diverged\. The write was sent.*Retry it with the request id in details\.requestId\.$/);
+  assert.match(
+    message,
+    /^This process has diverged.*"add".*\. The write was sent.*Retry it with the request id in details\.requestId\.$/,
+  );
   assertShort(message);
 });
 
