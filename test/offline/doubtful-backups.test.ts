@@ -21,7 +21,7 @@ import ledger from '../support/machines/ledger-machine.ts';
 import { moduleOf, v1, v2 } from '../support/machines/till.ts';
 import { withService } from '../support/service/service.ts';
 import { withDataDir } from '../support/storage/data-dirs.ts';
-import { assertShort } from '../support/short-errors.ts';
+import { assertShort, isShortError } from '../support/short-errors.ts';
 
 const test = suite('doubtful backups');
 const onCluster = onEtcd(test, 'doubtful backups', { size: 1 });
@@ -102,6 +102,7 @@ test('other fields refuse a restore and a start, and leave the data to the forme
     });
     const refusal = { code: 'InvalidArgument', message: /state\.euros.*migrate\(\)/ };
     await rejects(restoreSnapshot(file, target, { stateMachine: bank }), refusal);
+    await rejects(restoreSnapshot(file, target, { stateMachine: bank }), isShortError(/belongs to another service/));
     assert.not.ok(fs.existsSync(target));
     const added = defineStateMachine({ ...v1, state: () => ({ euros: 0, tips: 0 }) });
     for (const [position, stateMachine] of [added, v2].entries())
