@@ -30,8 +30,8 @@ export async function warnOfDepartedGroups(
     state.departedGroups.add(each.group.groupId);
     warn?.(
       `The consumers of group ${printableJson(each.group.groupId)} have left with unhandled messages, from offset ${offset} of partition ${partition} of topic ${topic}. ` +
-        'Conclave did not wait for them, so output can be missing. ' +
-        'If a consumer restarts after an error, call waitForConsumers() before the test ends.',
+        'Conclave did not wait for them, so output can be missing, and a consumer that returns after a clear can skip messages. ' +
+        'If it restarts after an error, call waitForConsumers() before the test ends.',
     );
   }
 }

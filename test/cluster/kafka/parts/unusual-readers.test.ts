@@ -6,6 +6,7 @@ import { withSharedCluster } from '../../../support/clusters.ts';
 import { eventually } from '../../../support/deadline.ts';
 import * as kafka from '../../../support/kafka/kafka-client.ts';
 import { PartitionClient } from '../../../support/kafka/partition-client.ts';
+import { assertShort } from '../../../support/short-errors.ts';
 import { warningsOf } from '../../../support/warnings.ts';
 
 const test = suite('unusual readers');
@@ -60,6 +61,8 @@ for (const [name, wait] of Object.entries({
     const warnings = await warningsOf(() => wait(cluster).then(() => cluster.waitForIdle(ALL)));
     assert.is(warnings.length, 1);
     assert.match(warnings.join(), LEFT);
+    assert.match(warnings.join(), 'after a clear can skip messages');
+    assertShort(warnings.join());
   });
 
 withMember(
