@@ -7,6 +7,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { eventually } from '../../support/deadline.ts';
 import { clientLimits } from '../../../src/consensus/client/limits.ts';
+import { invalid } from '../../../src/base/errors/errors.ts';
 import { rejection, withBench } from './client-suite.ts';
 
 const test = suite('calls that end without an answer');
@@ -178,6 +179,25 @@ test(
     await rejection(beat(), 'NoLeader');
     await bench.node(1).lead(1);
     await rejection(beat(), 'OutcomeUnknown');
+  }),
+);
+
+test(
+  'a divergence of all nodes ends a sent write as OutcomeUnknown, and only its retry gets the advice',
+  withBench(async (bench) => {
+    const node = bench.node(1);
+    await node.lead(1);
+    const sent = bench.write('a', { requestId: 'mine' });
+    await node.receives(1);
+    bench.router.setDivergence({
+      nodeIds: [1],
+      refusesCommands: true,
+      describe: () => 'node 1 has diverged',
+      toError: () => invalid('Node 1 has diverged. Correct the code.'),
+    });
+    assert.match((await rejection(sent, 'OutcomeUnknown')).message, /^Node 1 has diverged\. The write was sent/);
+    const retry = await rejection(bench.write('a', { requestId: 'mine' }), 'InvalidArgument');
+    assert.match(retry.message, /Correct the code\. An earlier attempt/);
   }),
 );
 
