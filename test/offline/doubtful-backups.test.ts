@@ -13,7 +13,7 @@ import { defineStateMachine } from '../../src/definitions/state-machine.ts';
 import { inspectSnapshot, migrateToEtcd, restoreSnapshot, startCluster } from '../../src/index.ts';
 import { runCommand } from '../support/cli/command.ts';
 import { runInProcess } from '../support/cli/in-process.ts';
-import { registerBrokers, withCluster } from '../support/clusters.ts';
+import { equalState, registerBrokers, withCluster } from '../support/clusters.ts';
 import { keysInEtcd } from '../support/etcd/etcd-gateway.ts';
 import { onEtcd } from '../support/etcd/stores-in-etcd.ts';
 import bank from '../support/machines/bank-machine.ts';
@@ -22,6 +22,7 @@ import { moduleOf, v1, v2 } from '../support/machines/till.ts';
 import { withService } from '../support/service/service.ts';
 import { withDataDir } from '../support/storage/data-dirs.ts';
 import { assertShort, isShortError } from '../support/short-errors.ts';
+import { warningsOf } from '../support/warnings.ts';
 
 const test = suite('doubtful backups');
 const onCluster = onEtcd(test, 'doubtful backups', { size: 1 });
@@ -60,7 +61,10 @@ test('a stopped folder whose snapshots differ', () =>
       },
     );
     const source = ['--data', dataDir, '--state-machine', fileURLToPath(LEDGER)];
-    await assertDoubtful(folder, /snapshots have diverged/, (file) => failureOf('snapshot', 'save', file, ...source));
+    const advice = /snapshots have diverged.*A start that compares results/;
+    await assertDoubtful(folder, advice, (file) => failureOf('snapshot', 'save', file, ...source));
+    await warningsOf(() => withCluster('unified', { dataDir, stateMachine: LEDGER, ...PATIENT }, equalState));
+    assert.is((await runCommand(['snapshot', 'save', join(folder, 'backup'), ...source])).exitCode, 0);
   }));
 
 onCluster('a minority, which migrate refuses', ({ endpoints }) =>

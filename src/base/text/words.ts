@@ -6,6 +6,11 @@ export function counted(count: number, noun: string, verb?: 'was'): string {
   return [count, ...words].filter((word) => word !== undefined).join(' ');
 }
 
+/** As in "1, 2 and 3". */
+export function joinedWithAnd(ids: readonly number[]): string {
+  return new Intl.ListFormat('en-GB').format(ids.map(String));
+}
+
 export function capitalized(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -1,4 +1,5 @@
 /** What the status and errors say of Raft nodes that have diverged. Pure. */
+import { joinedWithAnd } from '../../base/text/words.ts';
 import { describeDifference, type ResultDifference } from '../../consensus/state-machine/result-difference.ts';
 
 /** Its index and command are those of the earliest difference. */
@@ -49,5 +50,5 @@ function describeSoundNodes(ids: readonly number[], isStopped: IsStopped): strin
 }
 
 function nameNodes(ids: readonly number[], singularVerb: string, pluralVerb: string): string {
-  return ids.length === 1 ? `node ${ids[0]} ${singularVerb}` : `nodes ${ids.join(' and ')} ${pluralVerb}`;
+  return ids.length === 1 ? `node ${ids[0]} ${singularVerb}` : `nodes ${joinedWithAnd(ids)} ${pluralVerb}`;
 }

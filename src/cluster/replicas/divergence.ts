@@ -37,7 +37,7 @@ export class Divergence {
   }
 
   get advice(): string {
-    return adviseOnDivergence(this.#host.options.files === null ? 'none' : 'folder');
+    return adviseOnDivergence(this.#host.options.files === null ? 'none' : 'folder', this.#soundNodes().length > 0);
   }
 
   has(id: number): boolean {

@@ -3,13 +3,17 @@ import { invalid, type ClusterError, type ErrorValue } from '../../base/errors/e
 import { capitalized } from '../../base/text/words.ts';
 import { describeDifference, type ResultDifference } from './result-difference.ts';
 
-const RESTART = 'Correct the code, stop all replicas cleanly, and only then start them.';
-const RESTART_NODES =
-  'Keep this process running: its end erases the state. Correct the code, stop all nodes, and only then start them.';
-
-/** What follows the description of a divergence. `storage`: where the state outlives the process. */
-export function adviseOnDivergence(storage: 'none' | 'folder' | 'sharedLog'): string {
-  return `${storage === 'none' ? RESTART_NODES : RESTART} See "Diverged replicas" in the guide operate.md.`;
+/**
+ * What follows the description of a divergence. `storage`: where the state outlives the process. Without a sound
+ * replica, no snapshot has the acknowledged state, so only the former code can compute it.
+ */
+export function adviseOnDivergence(storage: 'none' | 'folder' | 'sharedLog', hasSoundReplica = true): string {
+  const repair = hasSoundReplica ? 'Correct the code' : 'If the code has changed, restore it';
+  const step =
+    storage === 'none'
+      ? `Keep this process running: its end erases the state. ${repair}, stop all nodes, and only then start them.`
+      : `${repair}, stop all replicas cleanly, and only then start them.`;
+  return `${step} See "Diverged replicas" in the guide operate.md.`;
 }
 
 /** For a process on etcd that has diverged while it ran. It knows nothing of the others. */
@@ -26,7 +30,7 @@ export function refuseReplay(difference: ResultDifference): ClusterError {
   return invalid(
     `The start is refused, since its replay of the log differs: ${describeDifference(difference)}. ` +
       'Start the former code in its former environment, and stop it cleanly. ' +
-      'If nothing has changed, recompute the state, which can lose results. ' +
+      'If nothing has changed, recompute the state, which can lose writes. ' +
       'See "A refused start" in the guide operate.md.',
     { reason: 'replayDiffers', method: 'apply', index: difference.index },
   );

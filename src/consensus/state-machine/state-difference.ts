@@ -1,4 +1,5 @@
 /** Nodes whose states differ at the same log index, and the words for that. */
+import { joinedWithAnd } from '../../base/text/words.ts';
 
 export interface StateDifference {
   readonly index: number;
@@ -8,13 +9,8 @@ export interface StateDifference {
   readonly path: string | null;
 }
 
-/** A wiped node would adopt the snapshot of any other node, also a wrong one. */
-export const RECOVER_FROM_NODE =
-  'Correct the cause, and run conclave recover from the right node. ' +
-  'See "Override the acknowledged state" in the guide operate.md.';
-
 function describeGroups(groups: StateDifference['groups']): string {
-  return groups.map((nodes) => `${nodes.length === 1 ? 'node' : 'nodes'} ${nodes.join(' and ')}`).join(' versus ');
+  return groups.map((nodes) => `${nodes.length === 1 ? 'node' : 'nodes'} ${joinedWithAnd(nodes)}`).join(' versus ');
 }
 
 export function describeStateDifference({ index, groups, path }: StateDifference): string {

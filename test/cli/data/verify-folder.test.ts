@@ -62,7 +62,7 @@ const CASES: Record<string, [change: (data: string) => void, error: RegExp | nul
   'a missing cluster.json': [(data) => fs.rmSync(`${data}/cluster.json`), /cluster\.json.*Put that file back/],
   'diverged snapshots': [
     (data) => rewriteSnapshot(data, 2, (text) => text.replace('aaaaaaa', 'bbbbbbb')),
-    /state\.stock.*recover.*node-2\/snapshot-/,
+    /state\.stock.*last leader's state.*node-2\/snapshot-/,
   ],
 };
 

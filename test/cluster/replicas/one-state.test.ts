@@ -42,7 +42,7 @@ const refuses = (options: ClusterOptions, call: string) =>
     rejects(
       run(options),
       new RegExp(
-        `start is refused.*${call}\\W+ at log index \\d+.*former code.*nothing has changed.*can lose results.*"A refused start"`,
+        `start is refused.*${call}\\W+ at log index \\d+.*former code.*nothing has changed.*can lose writes.*"A refused start"`,
       ),
     ),
   );

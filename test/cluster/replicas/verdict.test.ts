@@ -4,7 +4,9 @@
  * @long Each test starts a cluster with a user's state machine.
  */
 import { rejects } from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { restoreSnapshot, type Cluster, type ClusterOptions } from '../../../src/index.ts';
@@ -275,6 +277,28 @@ test("a diverged node takes the leader's snapshot at an equal index, if no furth
       caller.abort();
       assert.is((await Promise.race([verifying, cluster.metrics().then(() => null)]))?.equal, false);
       assert.is(await restart(), 'usual');
+    });
+  }));
+
+test('if changed code leaves no sound node, the advice restores the former code, which has the acknowledged state', () =>
+  withDataDir(async (folder) => {
+    const file = join(folder, 'ledger.mjs');
+    const write = (parameters: string) =>
+      writeFileSync(file, `export { default } from '${ledgerAt(parameters).href}';`);
+    write('');
+    await run({ stateMachine: pathToFileURL(file) }, async (cluster) => {
+      const restartWith = async (parameters: string) => {
+        for (const id of cluster.nodeIds) await cluster.node(id).stop();
+        write(parameters);
+        await Promise.all(cluster.nodeIds.map((id) => cluster.node(id).restart()));
+      };
+      await cluster.client(ledger).add(2);
+      await restartWith('refused=2');
+      await untilDiverged(cluster, [1, 2, 3]);
+      const advice = /^Nodes 1, 2 and 3 have diverged.*Keep this process running.*If the code has changed, restore it/;
+      await rejects(cluster.client(ledger).amounts(), isShortError(advice));
+      await restartWith('');
+      assert.equal(await cluster.client(ledger).amounts(), [2]);
     });
   }));
 
