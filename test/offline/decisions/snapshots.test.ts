@@ -2,7 +2,6 @@
 import { throws } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RECOVER_FROM_NODE } from '../../../src/consensus/state-machine/state-difference.ts';
 import { compareStoredSnapshots } from '../../../src/offline/compare-snapshots.ts';
 import { verifyNodes } from '../../../src/offline/verify-folder.ts';
 import { folderOf, type DataFolder, type NodeFiles } from './data-folder.ts';
@@ -72,7 +71,7 @@ test('the latest difference is reported, and a recovery is advised only if no ne
     ],
   ] as const) {
     const difference = compareStoredSnapshots(folderOf(nodes).cluster);
-    assert.equal([difference?.index, difference?.message.includes(RECOVER_FROM_NODE)], expected);
+    assert.equal([difference?.index, difference?.message.includes("adopts the last leader's state")], expected);
   }
 });
 
