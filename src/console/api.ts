@@ -1,6 +1,6 @@
 /** Sends requests to the service that delivered this page, and shows its errors. */
 import type { ErrorBody } from '../service/requests/error-response.ts';
-import { ADVICE } from '../base/errors/advice.ts';
+import { ADVICE, READ_BEFORE_RETRY } from '../base/errors/advice.ts';
 import { asSentence } from '../base/text/words.ts';
 import { mayHaveTakenEffect } from './state/outcome.ts';
 import { encode } from './state/route.ts';
@@ -90,7 +90,7 @@ function failureOf(path: string, response: Response, error: Partial<ErrorBody['e
   const { code = `HTTP ${response.status}`, message = response.statusText, details } = error;
   const at = details?.['at'];
   // The page gives its own advice on a retry.
-  const text = message.replace(` ${ADVICE.requestId}`, '');
+  const text = message.replace(` ${ADVICE.requestId}`, '').replace(` ${READ_BEFORE_RETRY}`, '');
   const { status } = response;
   return new ApiFailure(
     // The helpers retry a refused write until their time is over, and then report a timeout.

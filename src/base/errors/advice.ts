@@ -19,6 +19,9 @@ export const ADVICE = {
   upgradeForCommand: 'A new command needs a higher version, and on etcd a call of upgrade().',
 } as const;
 
+/** Replaces `ADVICE.requestId` on the routes of the service that take no request id. */
+export const READ_BEFORE_RETRY = 'It may still take effect, so read the record before you repeat the request.';
+
 /** What keeps Raft nodes from their majority. An error lists these as `details.faults`. */
 export type MajorityFault = 'stopped' | 'paused' | 'cut' | 'delayed';
 

@@ -1,0 +1,17 @@
+/** The library advises a retry under an error's request id. A route that takes no id would give it a second effect. */
+import { ADVICE, READ_BEFORE_RETRY } from '../../base/errors/advice.ts';
+import { ClusterError } from '../../base/errors/errors.ts';
+import { OPERATIONS } from '../api/operations.ts';
+import type { Route } from '../requests/route-table.ts';
+
+export function withFittingRetryAdvice(route: Route): Route {
+  const { method, path, handle } = route;
+  if (method === 'GET' || OPERATIONS.get(`${method} ${path}`)?.body?.['requestId'] !== undefined) return route;
+  return { method, path, handle: (context) => Promise.try(handle, context).catch(throwWithoutRequestId) };
+}
+
+function throwWithoutRequestId(error: unknown): never {
+  if (!(error instanceof ClusterError) || error.code !== 'OutcomeUnknown') throw error;
+  const { requestId: _requestId, ...details } = error.details;
+  throw new ClusterError(error.code, error.message.replace(ADVICE.requestId, READ_BEFORE_RETRY), details);
+}
