@@ -152,6 +152,14 @@ test('the values of another realm are taken, but no polyfill, subclass, key or f
   assert.match(store(Object.assign(day.add({ days: 1 }), { note: 1 })).message, /state\.value\.note is not stored/);
 });
 
+test('a value that no format stores gets no advice to upgrade', () => {
+  for (const value of [new URL('http://localhost/'), new DataView(new ArrayBuffer(1)), isNaN]) {
+    const { replica, outcome, message } = store(value, 4);
+    assert.match(message, 'cannot be replicated');
+    assert.is((replica[DEFINED].withFrames(outcome, AT.index) as Failure).message, message);
+  }
+});
+
 test('an earlier format refuses them in its own words, and only the caller learns of the upgrade', () => {
   const former =
     'which cannot be replicated. Use primitives, plain objects, arrays, Map, Set, Date, Uint8Array or Buffer.';

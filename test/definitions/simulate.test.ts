@@ -1,4 +1,7 @@
-/** `simulate()` with a definition. With a given list of actions, a failure is not reduced, which saves time. */
+/**
+ * `simulate()` with a definition. With a given list of actions, a failure is not reduced, which saves time.
+ * @long It simulates many clusters.
+ */
 import { ok } from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { mock } from 'node:test';

@@ -7,6 +7,7 @@ import { TYPED_ARRAYS } from './typed-arrays.ts';
 
 const DATE: LeafType<Date> = {
   name: 'Date',
+  format: 1,
   is: isDate,
   copy: (date) => new Date(date.getTime()),
   toParts: (date) => [date.getTime()],
@@ -15,6 +16,7 @@ const DATE: LeafType<Date> = {
 
 const BYTES: LeafType<Uint8Array> = {
   name: 'Uint8Array',
+  format: 1,
   is: isUint8Array,
   copy: (bytes) => new Uint8Array(bytes),
   toParts: (bytes) => [bytes],
@@ -55,7 +57,7 @@ export function classNameOf(prototype: { constructor?: { name: string } }): stri
 }
 
 export function needsFormat5(type: LeafType | undefined): type is LeafType & Required<Pick<LeafType, 'fromParts'>> {
-  return type?.fromParts !== undefined;
+  return type?.format === 5;
 }
 
 /** Node's own comparison finds any two Temporal values of one type equal. */
