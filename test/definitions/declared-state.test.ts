@@ -232,7 +232,7 @@ test('a start refuses a collection whose declared type has changed, as far as it
         snapshotOf({ users: [] }),
         define(() => ({ users: 0 })),
       ),
-    /declares single value/,
+    /declares primitive/,
   );
 });
 
