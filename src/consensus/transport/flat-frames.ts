@@ -3,10 +3,12 @@
  * cloning their values, and each frame is cloned twice.
  */
 import type { EntryRun } from '../raft/entries.ts';
-import type { RaftMessage } from '../raft/messages.ts';
+import type { Member, RaftMessage } from '../raft/messages.ts';
 import type { LinkToNode, NodeToLink } from './messages.ts';
 
 type Frame = Extract<NodeToLink, { kind: 'frame' }> & Extract<LinkToNode, { kind: 'frame' }>;
+/** Demands the optional fields too, so that the compiler finds one that a flat frame would drop. */
+type Complete<Fields> = Fields extends unknown ? Fields & Record<keyof Fields, unknown> : never;
 type Head = [
   instanceId: number,
   term: number,
@@ -51,15 +53,17 @@ function flatFrameOf(message: RaftMessage, instanceId: number): FlatFrame | null
 }
 
 /** A flat frame names one incarnation of a node: the receiver's on the way to the link, and the sender's after it. */
-export function unflatten<Posted extends NodeToLink | LinkToNode>(posted: Posted | FlatFrame): Posted | Frame {
+export function unflatten<Posted extends NodeToLink | LinkToNode>(
+  posted: Posted | FlatFrame,
+): Posted | Complete<Frame> {
   if (!Array.isArray(posted)) return posted;
   return { kind: 'frame', toInstanceId: posted[1], fromInstanceId: posted[1], messages: [messageIn(posted)] };
 }
 
-function messageIn(flat: FlatFrame): RaftMessage {
+function messageIn(flat: FlatFrame): Complete<RaftMessage> {
   const term = flat[2];
-  const to = { id: flat[3], incarnation: flat[4] };
-  const from = { id: flat[5], incarnation: flat[6] };
+  const to: Complete<Member> = { id: flat[3], incarnation: flat[4] };
+  const from: Complete<Member> = { id: flat[5], incarnation: flat[6] };
   switch (flat[0]) {
     case 'appendEntries': {
       const [kind, , , , , , , previousIndex, previousTerm, commitIndex] = flat;
@@ -75,7 +79,7 @@ function messageIn(flat: FlatFrame): RaftMessage {
 }
 
 function runsIn(flat: FlatFrame): EntryRun[] {
-  const runs: EntryRun[] = [];
+  const runs: Complete<EntryRun>[] = [];
   for (let at = RUNS_AT; at < flat.length; at += RUN_LENGTH) {
     const [firstIndex, term, count, data] = flat.slice(at, at + RUN_LENGTH) as Run;
     runs.push({ firstIndex, term, count, data });

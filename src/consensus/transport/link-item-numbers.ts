@@ -1,36 +1,55 @@
 /** The items of `watchLinks()` as a few numbers each, which is how threads share them. */
 import { must } from '../../base/errors/assert.ts';
 import type { RaftMessage } from '../raft/messages.ts';
-import type { LinkItem, RoleChange } from './link-items.ts';
+import type { LinkItem, RoleChange, SkippedItems } from './link-items.ts';
 
 export type RecordedKind = Exclude<LinkItem['kind'], 'skipped'>;
 export type Fields = Readonly<Record<string, unknown>>;
 
-const MESSAGE = ['from', 'to', 'dropped', 'term'];
-const VOTE_REQUEST = [...MESSAGE, 'lastLogIndex', 'lastLogTerm', 'leadershipTransfer'];
-const FIELDS: Readonly<Record<RecordedKind, readonly string[]>> = {
+type EncodingOf<Value> = Value extends number
+  ? 'number'
+  : Value extends boolean
+    ? 'flag'
+    : Value extends RoleChange['role']
+      ? 'role'
+      : never;
+/** Every field of every kind of item, even an optional one, so that the compiler finds one that is forgotten. */
+type Encodings = {
+  readonly [Item in Exclude<LinkItem, SkippedItems> as Item['kind']]: {
+    readonly [Name in Exclude<keyof Item, 'at' | 'kind'>]: EncodingOf<Item[Name]>;
+  };
+};
+
+const MESSAGE = { from: 'number', to: 'number', dropped: 'flag', term: 'number' } as const;
+const VOTE_REQUEST = { ...MESSAGE, lastLogIndex: 'number', lastLogTerm: 'number', leadershipTransfer: 'flag' } as const;
+const FIELDS: Encodings = {
   requestPreVote: VOTE_REQUEST,
   requestVote: VOTE_REQUEST,
-  preVoteResponse: [...MESSAGE, 'granted'],
-  voteResponse: [...MESSAGE, 'granted'],
-  appendEntries: [...MESSAGE, 'previousIndex', 'previousTerm', 'entries', 'commitIndex'],
-  appendResponse: [...MESSAGE, 'success', 'index', 'hintIndex', 'hintTerm'],
-  heartbeat: [...MESSAGE, 'commitIndex', 'round'],
-  heartbeatResponse: [...MESSAGE, 'round'],
-  installSnapshot: [...MESSAGE, 'snapshotIndex', 'offset', 'done'],
-  installSnapshotResponse: [...MESSAGE, 'snapshotIndex', 'offset', 'installed'],
+  preVoteResponse: { ...MESSAGE, granted: 'flag' },
+  voteResponse: { ...MESSAGE, granted: 'flag' },
+  appendEntries: {
+    ...MESSAGE,
+    previousIndex: 'number',
+    previousTerm: 'number',
+    entries: 'number',
+    commitIndex: 'number',
+  },
+  appendResponse: { ...MESSAGE, success: 'flag', index: 'number', hintIndex: 'number', hintTerm: 'number' },
+  heartbeat: { ...MESSAGE, commitIndex: 'number', round: 'number' },
+  heartbeatResponse: { ...MESSAGE, round: 'number' },
+  installSnapshot: { ...MESSAGE, snapshotIndex: 'number', offset: 'number', done: 'flag' },
+  installSnapshotResponse: { ...MESSAGE, snapshotIndex: 'number', offset: 'number', installed: 'flag' },
   timeoutNow: MESSAGE,
-  readIndexRequest: [...MESSAGE, 'id'],
-  readIndexResponse: [...MESSAGE, 'id', 'index'],
-  role: ['node', 'role', 'term'],
-  discard: ['node', 'fromIndex'],
+  readIndexRequest: { ...MESSAGE, id: 'number' },
+  readIndexResponse: { ...MESSAGE, id: 'number', index: 'number' },
+  role: { node: 'number', role: 'role', term: 'number' },
+  discard: { node: 'number', fromIndex: 'number' },
 };
 const KINDS = Object.keys(FIELDS) as RecordedKind[];
-const FLAGS = new Set(['dropped', 'leadershipTransfer', 'granted', 'success', 'done', 'installed']);
 const ROLES: readonly RoleChange['role'][] = ['leader', 'follower', 'preCandidate', 'candidate', 'learner', 'stopped'];
 
 /** The time, the kind, and the fields. */
-export const NUMBERS_PER_ITEM = 2 + Math.max(...Object.values(FIELDS).map(({ length }) => length));
+export const NUMBERS_PER_ITEM = 2 + Math.max(...Object.values(FIELDS).map((fields) => Object.keys(fields).length));
 
 export function isHeartbeat(kind: LinkItem['kind']): boolean {
   return kind === 'heartbeat' || kind === 'heartbeatResponse';
@@ -47,16 +66,16 @@ export function fieldsOf(message: RaftMessage, dropped: boolean): Fields {
 export function toNumbers(at: number, kind: RecordedKind, fields: Fields): number[] {
   const numberOf = (name: string): number =>
     name === 'role' ? ROLES.indexOf(fields[name] as RoleChange['role']) : Number(fields[name]);
-  return [at, KINDS.indexOf(kind), ...FIELDS[kind].map(numberOf)];
+  return [at, KINDS.indexOf(kind), ...Object.keys(FIELDS[kind]).map(numberOf)];
 }
 
 export function fromNumbers([at, kindNumber = 0, ...numbers]: Iterable<number>): LinkItem {
   const kind = must(KINDS[kindNumber], 'a kind of item');
   const item: Record<string, unknown> = { at, kind };
-  for (const [position, name] of FIELDS[kind].entries()) {
+  for (const [position, [name, encoding]] of Object.entries(FIELDS[kind]).entries()) {
     const number = numbers[position] ?? Number.NaN;
-    if (name === 'role') item[name] = ROLES[number];
-    else if (!Number.isNaN(number)) item[name] = FLAGS.has(name) ? number === 1 : number;
+    if (encoding === 'role') item[name] = ROLES[number];
+    else if (!Number.isNaN(number)) item[name] = encoding === 'flag' ? number === 1 : number;
   }
   return item as unknown as LinkItem;
 }
