@@ -16,7 +16,13 @@ const SKIPPABLE = 0x184d2a50;
 const WINDOW_OF_ONE_BLOCK = 7 << 3;
 /** The library that Kafka uses refuses larger windows. */
 const KAFKA_MAX_WINDOW_BYTES = 2 ** 27;
-const DECODER_OPTIONS = { maxOutputLength: MAX_DECOMPRESSED_BYTES };
+const DECODER_OPTIONS = { maxOutputLength: MAX_DECOMPRESSED_BYTES, info: true };
+
+/** The result of a call with `info`. `bytesWritten` is the input that it has consumed. */
+interface Decoded {
+  readonly buffer: Uint8Array;
+  readonly engine: { readonly bytesWritten: number };
+}
 
 interface Frame {
   readonly blocks: Uint8Array;
@@ -29,26 +35,28 @@ interface Frame {
  */
 export function decompressZstd(bytes: Uint8Array, likeKafka = false): Uint8Array {
   const from = new ByteReader(bytes);
-  let joined: DecompressedBytes | undefined;
-  // Node 26.0 would drop all frames but the first in silence, so each is decoded alone.
+  const plain = new ByteWriter();
   while (from.left > 0) {
-    const start = bytes.length - from.left;
     const frame = readFrame(from, likeKafka);
-    if (frame === null) continue;
-    const framed = likeKafka ? bytes.subarray(start, bytes.length - from.left) : withPlainHeader(frame);
-    const content = zstdDecompressSync(framed, DECODER_OPTIONS);
-    if (joined === undefined && from.left === 0) return content;
-    (joined ??= new DecompressedBytes()).append(viewOf(content), 0, content.length);
+    if (frame === null || likeKafka) continue;
+    plain.littleEndian(MAGIC, 4);
+    plain.bytes(Uint8Array.of(0, windowFor(frame.blockCount)));
+    plain.bytes(frame.blocks);
   }
-  return joined?.finish() ?? new Uint8Array();
+  return decodeFrames(likeKafka ? bytes : Buffer.concat(plain.finish()));
 }
 
-function withPlainHeader({ blocks, blockCount }: Frame): Uint8Array {
-  const plain = new ByteWriter();
-  plain.littleEndian(MAGIC, 4);
-  plain.bytes(Uint8Array.of(0, windowFor(blockCount)));
-  plain.bytes(blocks);
-  return Buffer.concat(plain.finish());
+/** A decoder costs far more than a small frame, so one gets all frames. Node 26.0 stops after the first. */
+function decodeFrames(frames: Uint8Array): Uint8Array {
+  let joined: DecompressedBytes | undefined;
+  for (let rest = frames; rest.length > 0;) {
+    const { buffer, engine } = zstdDecompressSync(rest, DECODER_OPTIONS) as unknown as Decoded;
+    if (engine.bytesWritten === 0) throw new MalformedMessage('damaged compressed data');
+    rest = rest.subarray(engine.bytesWritten);
+    if (joined === undefined && rest.length === 0) return buffer;
+    (joined ??= new DecompressedBytes()).append(viewOf(buffer), 0, buffer.length);
+  }
+  return joined?.finish() ?? new Uint8Array();
 }
 
 /** The descriptor of the smallest window that holds these blocks. The decoder's time grows with the window. */

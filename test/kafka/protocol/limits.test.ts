@@ -82,21 +82,43 @@ test('Zstandard with many tiny blocks in a large window is read, and too much co
   assert.is(unpack(frame(2)), 'ab');
 });
 
-test('each Zstandard frame is decoded alone, since Node 26.0 drops all but the first', () => {
-  const frames = ['a', 'bc', 'def'].map((text) => zstdCompressSync(text));
-  const decoder = mock.method(zlib, 'zstdDecompressSync');
+/** Returns the text and the number of decoders, each of which gets only what `limit` leaves of its input. */
+function decodeWith(frames: Uint8Array, likeKafka: boolean, limit = (input: Buffer) => input): [string, number] {
+  const real = zlib.zstdDecompressSync;
+  const decoder = mock.method(zlib, 'zstdDecompressSync', (input: Uint8Array, options: object) =>
+    real(limit(Buffer.from(input)), options),
+  );
   syncBuiltinESMExports();
   try {
-    for (const likeKafka of [false, true])
-      assert.is(Buffer.from(decompress(ZSTD, Buffer.concat(frames), likeKafka)).toString(), 'abcdef');
-    assert.equal(
-      decoder.mock.calls.map(({ result }) => String(result)),
-      ['a', 'bc', 'def', 'a', 'bc', 'def'],
-    );
+    return [Buffer.from(decompress(ZSTD, frames, likeKafka)).toString(), decoder.mock.callCount()];
   } finally {
     decoder.mock.restore();
     syncBuiltinESMExports();
   }
+}
+
+test('many Zstandard frames share one decoder, also between empty and skippable ones', () => {
+  const skippable = Buffer.from('502a4d1801000000ff', 'hex');
+  const some = Buffer.concat([
+    skippable,
+    zstdCompressSync('a'),
+    zstdCompressSync(''),
+    zstdCompressSync('bc'),
+    skippable,
+  ]);
+  for (const likeKafka of [false, true]) {
+    assert.equal(decodeWith(Buffer.concat(times(10_000, some)), likeKafka), ['abc'.repeat(10_000), 1]);
+    assert.is(decodeWith(skippable, likeKafka)[0], '');
+  }
+});
+
+test('no Zstandard frame is lost if a decoder stops after the first, as that of Node 26.0 does', () => {
+  const frames = Buffer.concat(['a', 'bc', 'def'].map((text) => zstdCompressSync(text)));
+  const firstFrame = (input: Buffer) => {
+    const next = input.indexOf(input.subarray(0, 4), 1);
+    return next === -1 ? input : input.subarray(0, next);
+  };
+  for (const likeKafka of [false, true]) assert.equal(decodeWith(frames, likeKafka, firstFrame), ['abcdef', 3]);
 });
 
 test('the limit of the content holds for all Zstandard frames together', () => {
