@@ -1,6 +1,7 @@
 /** The further run of `byCall`, which measures each method that a load calls on a store or a typed client. */
 import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
 import { observeCalls } from '../../src/cluster/internals.ts';
+import type { ObservedCall } from '../../src/consensus/client/call-interceptor.ts';
 import type { Cluster, ClusterMetrics } from '../../src/index.ts';
 import type { LoopResult } from '../load/closed-loop.ts';
 import { percentilesOf, recordMs } from '../load/latency.ts';
@@ -9,12 +10,24 @@ import type { CallFigures } from './types.ts';
 /** Runs the load once more. `around` wraps only the measured part. */
 export type RunAgain = (around: (loop: () => Promise<LoopResult>) => Promise<LoopResult>) => Promise<void>;
 
+interface Tally extends Pick<ObservedCall, 'name' | 'isWatched'> {
+  readonly histogram: RecordableHistogram;
+  failed: number;
+}
+
 /** The most frequent call comes first. */
 export async function measureCalls(cluster: Cluster, runAgain: RunAgain): Promise<CallFigures[]> {
-  const latencies = new Map<string, RecordableHistogram>();
-  const record = (name: string, latencyMs: number): void => {
-    const histogram = latencies.getOrInsertComputed(name, () => createHistogram());
-    recordMs(histogram, latencyMs);
+  const called = new Map<string, Tally>();
+  const watched = new Map<string, Tally>();
+  const record = ({ name, isWatched, hasFailed, latencyMs }: ObservedCall): void => {
+    const tally = (isWatched ? watched : called).getOrInsertComputed(name, () => ({
+      name,
+      isWatched,
+      failed: 0,
+      histogram: createHistogram(),
+    }));
+    recordMs(tally.histogram, latencyMs);
+    if (hasFailed) tally.failed += 1;
   };
   let figures: CallFigures[] = [];
   await runAgain(async (loop) => {
@@ -24,11 +37,14 @@ export async function measureCalls(cluster: Cluster, runAgain: RunAgain): Promis
     const result = await loop().finally(end);
     const seconds = (performance.now() - startedAt) / 1_000;
     const after = await cluster.metrics({ metadata: false });
-    const total = latencies.values().reduce((sum, { count }) => sum + count, 0);
-    figures = Array.from(latencies, ([name, histogram]) => ({
+    const tallies = [...called.values(), ...watched.values()];
+    const total = tallies.reduce((sum, { histogram }) => sum + histogram.count, 0);
+    figures = tallies.map(({ name, isWatched, failed, histogram }) => ({
       name,
+      ...(isWatched && { isWatched }),
       share: histogram.count / total,
       callsPerSecond: histogram.count / seconds,
+      failed,
       latency: percentilesOf([histogram]),
       ...handlerTimeOf(name, before, after),
     }));

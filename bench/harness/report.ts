@@ -7,7 +7,7 @@ import { drawLines, type Line } from '../report/svg-lines.ts';
 import { nameOf } from './measurement.ts';
 import { notesOnOtherPrograms } from './other-programs.ts';
 import { otherSideOf, sidesOf } from './sides.ts';
-import { notesOnBusiest, notesOnLeaders } from './thread-notes.ts';
+import { describeLimit, notesOnBusiest, notesOnLeaders } from './thread-notes.ts';
 import type { BenchmarkResult, Measurement, Throughput } from './types.ts';
 
 const MAX_COLUMNS = 100;
@@ -15,6 +15,8 @@ const MAX_COLUMNS = 100;
 const MAX_NAME_LENGTH = 18;
 /** The overall rate is shown if it is below this share of the median. */
 const UNEVEN_SHARE = 0.9;
+const WITHOUT_WAIT =
+  "These latencies leave out the wait for a free client. The load's row counts from when an operation\nwas due.";
 const LEFT_ALIGNED = new Set(['OPERATION', 'STORAGE', 'CALL']);
 
 export const countText = (count: number): string =>
@@ -58,16 +60,28 @@ function formatCalls({ calls, ...measurement }: Measurement): string[] {
   if (calls === undefined) return [];
   const name = oneLine(nameOf(measurement));
   if (calls.length === 0)
-    return [`${name}: no call on the benchmark's own cluster has succeeded, and only those are measured.`];
+    return [`${name}: the load made no call on the benchmark's own cluster, and only those are measured.`];
   const hasHandlers = calls.some(({ handlerUs }) => handlerUs !== undefined);
-  const headings = ['CALL', 'SHARE', 'CALLS/S', 'P50', 'P99', 'MAX', ...(hasHandlers ? ['HANDLER'] : [])];
-  const rows = calls.map(({ name: call, share, callsPerSecond, latency, handlerUs }) => [
-    oneLine(call),
+  const hasFailures = calls.some(({ failed }) => failed > 0);
+  const headings = [
+    'CALL',
+    'SHARE',
+    'CALLS/S',
+    ...(hasFailures ? ['FAILED'] : []),
+    'P50',
+    'P99',
+    'MAX',
+    ...(hasHandlers ? ['HANDLER'] : []),
+  ];
+  const rows = calls.map(({ name: call, share, isWatched, callsPerSecond, failed, latency, handlerUs }) => [
+    oneLine(isWatched === true ? `${call} (watched)` : call),
     `${countText(100 * share)} %`,
     countText(callsPerSecond),
+    ...(hasFailures ? [countText(failed)] : []),
     ...[latency.p50Us, latency.p99Us, latency.longestUs, ...(hasHandlers ? [handlerUs] : [])].map(timeText),
   ]);
-  return [[`The calls of ${name}:`, ...layOut([headings, ...rows], MAX_COLUMNS)].join('\n')];
+  const notes = measurement.rate === undefined ? [] : [WITHOUT_WAIT];
+  return [[`The calls of ${name}:`, ...layOut([headings, ...rows], MAX_COLUMNS), ...notes].join('\n')];
 }
 
 type TableLine = Throughput & Pick<Measurement, 'load' | 'nodes' | 'clients' | 'durability' | 'rate' | 'linkDelayMs'>;
@@ -133,11 +147,9 @@ function notesOn(name: string, side: Throughput): string[] {
   const notes: string[] = [];
   if (problems !== undefined)
     notes.push([`! ${name}: these are not the figures of a sound cluster.`, ...problems.map(oneLine)].join('\n  '));
-  const limit =
-    schedule?.isLimitedByClients === true ? '\n  All clients were busy, so --clients may be the limit.' : '';
   if (schedule?.isReached === false)
     notes.push(
-      `* ${name}: the rate was not reached.\n  ${overall}, and ${countText(schedule.dropped)} were dropped.${limit}`,
+      `* ${name}: the rate was not reached.\n  ${overall}, and ${countText(schedule.dropped)} were dropped.${describeLimit(side)}`,
     );
   else if (overallPerSecond < UNEVEN_SHARE * operationsPerSecond)
     notes.push(`${name}: the runs were uneven.\n  ${overall}.`);

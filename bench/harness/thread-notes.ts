@@ -5,6 +5,8 @@ import { nameOf } from './measurement.ts';
 import { otherSideOf } from './sides.ts';
 import type { Measurement, Throughput } from './types.ts';
 
+const SATURATED_SHARE = 0.9;
+
 /** One line for each thread that was the busiest in some rows. */
 export function notesOnBusiest(rows: readonly Measurement[]): string[] {
   const lines = Array.from(Map.groupBy(rows, ({ busiest }) => busiest?.thread)).flatMap(([thread, own]) => {
@@ -16,6 +18,13 @@ export function notesOnBusiest(rows: readonly Measurement[]): string[] {
   });
   const caveat = 'This is only a hint, since busy time includes waits for the disk and for a core.';
   return lines.length === 0 ? [] : [[...lines, caveat].join('\n')];
+}
+
+/** What may have kept a row from its rate. A node's busy time includes its syncs, which more clients would share. */
+export function describeLimit({ schedule, busiest }: Throughput): string {
+  if (busiest !== undefined && busiest.share >= SATURATED_SHARE && !busiest.thread.startsWith('node'))
+    return `\n  The thread ${busiest.thread} was ${Math.round(100 * busiest.share)} % busy, so it may be the limit.`;
+  return schedule?.isLimitedByClients === true ? '\n  All clients were busy, so --clients may be the limit.' : '';
 }
 
 /** Empty without regions. */

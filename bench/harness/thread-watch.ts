@@ -2,6 +2,7 @@
 import { ThreadMeter } from '../../src/consensus/metrics/thread-meter.ts';
 import type { Cluster, ClusterMetrics } from '../../src/index.ts';
 import { actorsBetween } from '../../src/service/results/actors.ts';
+import { timePolledMs } from '../load/clock.ts';
 import type { LoopResult } from '../load/closed-loop.ts';
 import { sum } from '../report/figure.ts';
 import type { Throughput } from './types.ts';
@@ -39,7 +40,13 @@ export class ThreadWatch {
   /** Null if the load has stopped its cluster. */
   async #read(): Promise<ClusterMetrics | null> {
     // The cluster reads the host's counter only after all threads have responded, when a hook may already run.
-    const thread = this.#host.read();
+    const { activeSeconds, idleSeconds, ...memory } = this.#host.read();
+    const polledSeconds = timePolledMs() / 1_000;
+    const thread = {
+      ...memory,
+      activeSeconds: activeSeconds - polledSeconds,
+      idleSeconds: idleSeconds + polledSeconds,
+    };
     const metrics = await this.#cluster.metrics({ metadata: false }).catch(() => null);
     return metrics && { ...metrics, process: { ...metrics.process, thread } };
   }

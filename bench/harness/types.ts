@@ -154,12 +154,15 @@ export interface Throughput {
   readonly busiest?: { readonly thread: string; readonly share: number };
 }
 
-/** One method that a load calls. Only its successful calls count. */
+/** One method that a load calls or watches. All figures include the calls that have failed. */
 export interface CallFigures {
   readonly name: string;
+  /** The figures are those of the runs of a watched query. */
+  readonly isWatched?: true;
   /** Its share of all calls, from 0 to 1. */
   readonly share: number;
   readonly callsPerSecond: number;
+  readonly failed: number;
   readonly latency: Latency;
   /** Only for a definition: the mean time of the command or query on one replica. */
   readonly handlerUs?: number;

@@ -12,6 +12,13 @@ export interface Clock {
 /** A timer can be this late, which would count as latency. So the end of a wait polls the clock. */
 const TIMER_ERROR_MS = 2;
 
+let polledMs = 0;
+
+/** How long this thread has polled the clock. It counts as busy meanwhile, although it only waits. */
+export function timePolledMs(): number {
+  return polledMs;
+}
+
 export const realClock: Clock = {
   now: () => performance.now(),
   cpuMs() {
@@ -20,7 +27,9 @@ export const realClock: Clock = {
   },
   async waitUntil(timeMs) {
     const sleepMs = timeMs - performance.now() - TIMER_ERROR_MS;
-    await (sleepMs > 0 ? sleep(sleepMs) : nextTurn());
+    if (sleepMs > 0) await sleep(sleepMs);
+    polledMs += Math.max(0, timeMs - performance.now());
+    if (sleepMs <= 0) await nextTurn();
     while (performance.now() < timeMs) await nextTurn();
   },
 };

@@ -8,6 +8,7 @@ import * as assert from 'uvu/assert';
 import { fitTimeouts } from '../../bench/harness/link-delays.ts';
 import { nameOf } from '../../bench/harness/measurement.ts';
 import { resolveOptions } from '../../bench/harness/options.ts';
+import { timePolledMs } from '../../bench/load/clock.ts';
 import { describeMovedLeaders } from '../../bench/harness/thread-notes.ts';
 import { otherCpuBetween } from '../../bench/harness/other-programs.ts';
 import {
@@ -155,6 +156,31 @@ test("a row has its leader and its busiest thread, for which the hooks' work doe
   const [caller, hooks] = (await benchmark(loads, options).finally(() => meter.mock.restore())).measurements;
   assert.equal([typeof caller?.leader, caller?.busiest?.thread], ['number', 'host']);
   assert.match(String(hooks?.busiest?.thread), /^(node|store|link) /);
+});
+
+test("the host's polling for the next scheduled time does not count as its work", async () => {
+  // This thread is busy exactly while it polls.
+  const read = () => ({
+    activeSeconds: timePolledMs() / 1_000,
+    idleSeconds: process.uptime() - timePolledMs() / 1_000,
+  });
+  const meter = mock.method(ThreadMeter.prototype, 'read', read);
+  const before = timePolledMs();
+  const load: Load = { name: 'light', operation: ({ store }) => store.listBrokers() };
+  const options = { nodes: [1], clients: [1], rate: [1_000], warmUpMs: 0, runMs: 300, repeats: 1 };
+  const [measured] = (await benchmark(load, options).finally(() => meter.mock.restore())).measurements;
+  assert.ok(timePolledMs() > before);
+  assert.is.not(measured?.busiest?.thread, 'host');
+});
+
+test('a rate that a busy store has not reached gets no advice to add clients', () => {
+  const schedule = { isReached: false, dropped: 5, isLimitedByClients: true, lateness: row().latency as never };
+  const noteFor = (thread: string, share: number) =>
+    formatTable({ measurements: [row({ rate: 100, schedule, busiest: { thread, share } })] });
+  assert.match(noteFor('store 1', 0.97), 'store 1 was 97 % busy');
+  assert.not.match(noteFor('store 1', 0.97), '--clients');
+  for (const note of [noteFor('store 1', 0.4), noteFor('node 1', 0.97)])
+    assert.match(note, '--clients may be the limit');
 });
 
 test('the CSV has them, and the rows that share a thread or a leader share a line below the table', () => {

@@ -19,7 +19,17 @@ export function nameOfCall({ method = '' }: CallArguments): string {
   return method.replace(/\(.*/s, '');
 }
 
+/** A user's call, or one run of a watched query, that has ended. */
+export interface ObservedCall {
+  readonly name: string;
+  readonly isWatched: boolean;
+  readonly hasFailed: boolean;
+  readonly latencyMs: number;
+}
+
 export interface CallInterceptor {
+  /** Only while calls are observed. */
+  readonly onCall?: (call: ObservedCall) => void;
   /** Takes the place of `call.send(call.options)`. */
   intercept(call: InterceptedCall): Promise<unknown>;
   /** Called before a watch begins. Returns the error that ends it, if any. */
