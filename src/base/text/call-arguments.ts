@@ -49,18 +49,26 @@ export function findRespelledWord(words: readonly string[], declared: readonly D
   return null;
 }
 
-/** A sentence for each word with a number that is sent in another spelling, since it may be meant as an id. */
+/** A sentence for each word with a number that is sent in another spelling, since it may mean something else. */
 export function listRespelledNumbers(words: readonly string[], declared: readonly DeclaredArgument[] = []): string[] {
   const values = readArguments(words, declared);
   return words.flatMap((word, position) => {
     const type = typeof values[position];
-    if (type === 'string' || (type === 'number' && declared[position]?.types?.includes('string') === false)) return [];
+    const types = declared[position]?.types;
+    if (type === 'number' && mayHaveThousands(word, types))
+      return `Argument ${position + 1} is ${word.trim()}, which is sent as the integer ${Number(word)}. If the dot separates thousands, write ${word.trim().replace('.', '')}.`;
+    if (type === 'string' || (type === 'number' && types?.includes('string') === false)) return [];
     const respell = (number: string): string => JSON.stringify(Number(number));
     const numbers = word.replaceAll(/"(?:[^"\\]|\\.)*"/g, '').match(/-?\d[\d.e+-]*/gi);
     const number = numbers?.find((each) => respell(each) !== each);
     if (number === undefined) return [];
     return `Argument ${position + 1} has ${number}, which is sent as the number ${respell(number)}. For text, pass the JSON string "${number}", and keep its quotes from the shell.`;
   });
+}
+
+/** Such a word gets no refusal, since a script may print an integer with three decimals. */
+function mayHaveThousands(word: string, types: readonly string[] = []): boolean {
+  return types.includes('integer') && !types.includes('number') && /^-?[1-9]\d{0,2}\.000$/.test(word.trim());
 }
 
 /** JSON, or else the text itself. */

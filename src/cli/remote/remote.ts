@@ -139,7 +139,7 @@ class Client implements Remote {
   async *#readPieces(call: Call & { accept: string }, what: string): AsyncGenerator<Uint8Array, void, void> {
     const { response, explained } = await this.#request({ ...call, endless: true });
     if (!isOk(response) || response.headers['content-type']?.startsWith(call.accept) !== true) {
-      await this.#valueOf({ response, explained });
+      await this.#valueOf({ response, explained, waitMs: null });
       throw new NotConclave(this.url, `It sent no ${what}.`);
     }
     const pieces: AsyncIterator<Uint8Array> = response[Symbol.asyncIterator]();
@@ -180,17 +180,18 @@ class Client implements Remote {
       }
     };
     const text = body === undefined ? undefined : JSON.stringify(body);
+    const waitMs = endless ? null : this.#timeLeftMs();
     const headers = {
       accept,
       ...(text === undefined ? {} : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(text) }),
       ...(token === null ? {} : { authorization: `Bearer ${token}` }),
-      ...(endless ? {} : this.#timeoutHeader()),
+      ...(waitMs === null ? {} : { 'conclave-timeout-ms': String(waitMs) }),
     };
     const signal = limit === null ? interrupt : AbortSignal.any([interrupt, limit]);
     const response = await explained(sendRequest(url + base + path, { method, headers, signal, body: text }));
     this.#hasResponded = true;
     this.#checkVersion(response);
-    return { response, explained };
+    return { response, explained, waitMs };
   }
 
   #limitOfCall(): AbortSignal {
@@ -211,20 +212,22 @@ class Client implements Remote {
   }
 
   /** The service gets slightly less time, so that it can still report what it was waiting for. */
-  #timeoutHeader(): Record<string, string> {
-    if (this.#limitAtMs === null) return {};
-    const leftMs = Math.round(this.#limitAtMs - performance.now() - RESPONSE_MS);
-    return { 'conclave-timeout-ms': String(Math.max(1, leftMs)) };
+  #timeLeftMs(): number | null {
+    if (this.#limitAtMs === null) return null;
+    return Math.max(1, Math.round(this.#limitAtMs - performance.now() - RESPONSE_MS));
   }
 
-  async #valueOf({ response, explained }: ReceivedResponse): Promise<unknown> {
+  async #valueOf({ response, explained, waitMs }: ReceivedResponse): Promise<unknown> {
     const text = await explained(readText(response));
     if (isOk(response) && text === '') return undefined;
     const value = parseJson(text);
     if (value !== undefined && isOk(response)) return value;
     const refused = refusalIn(value);
-    if (refused !== undefined) throw refused;
-    throw new NotConclave(this.url, `It returned status ${response.statusCode ?? 0}.`);
+    if (refused === undefined) throw new NotConclave(this.url, `It returned status ${response.statusCode ?? 0}.`);
+    // The service names the time that it was given, but the user knows only the limit of the whole command.
+    const shortened = new RegExp(`(?<=(timeout( of \\S+)? was|Timed out after) )${waitMs}(?= ms)`);
+    if (waitMs !== null) refused.message = refused.message.replace(shortened, String(this.#target.timeoutMs));
+    throw refused;
   }
 
   async pause(durationMs: number, reason?: string): Promise<void> {
@@ -249,6 +252,8 @@ interface ReceivedResponse {
   response: IncomingMessage;
   /** Turns network errors into errors of one line. */
   explained: <T>(promise: Promise<T>) => Promise<T>;
+  /** The timeout that the request has named. */
+  waitMs: number | null;
 }
 
 function isOk({ statusCode = 0 }: IncomingMessage): boolean {

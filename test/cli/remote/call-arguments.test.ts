@@ -2,6 +2,7 @@
 import { Validator } from '@cfworker/json-schema';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { listRespelledNumbers } from '../../../src/base/text/call-arguments.ts';
 import type { Cluster } from '../../../src/index.ts';
 import { startService, type Service } from '../../../src/service/service.ts';
 import { printedInProcess, runInProcess } from '../../support/cli/in-process.ts';
@@ -79,6 +80,26 @@ test('the command refuses a bare number that it would respell, warns of one in J
   const refused = await runInProcess(call('echo', '-Vq81x'));
   assert.equal([refused.exitCode, refused.stderr.includes('put -- before it')], [2, true]);
   assert.equal(JSON.parse(await printedInProcess(...call('--request-id', '-Vx', 'echo', '--', '-Vq81x'))), ['-Vq81x']);
+});
+
+test('a declared integer gets a warning if its dot may separate thousands', () => {
+  const warningsOf = (word: string, ...types: string[]) =>
+    listRespelledNumbers([word], [{ name: 'amount', optional: false, types }]).join();
+  assert.match(warningsOf('1.000', 'integer'), /is 1\.000, which is sent as the integer 1\..* write 1000\./);
+  assert.match(warningsOf('-250.000', 'integer', 'null'), 'write -250000');
+  for (const word of ['1.0', '0.000', '1000.000', '1000']) assert.is(warningsOf(word, 'integer'), '');
+  assert.is(warningsOf('1.000', 'number'), '');
+});
+
+test('a timeout names the time that was given, not what was left of it', async () => {
+  await printedInProcess(...call('nights', 'a'));
+  await cluster.node(1).pause();
+  try {
+    for (const words of [call('nights', 'a'), call('book', 'a', '1')])
+      assert.match((await runInProcess([...words, '--timeout', '1s'])).stderr, /\) was 1000 ms\./);
+  } finally {
+    await cluster.node(1).resume();
+  }
 });
 
 test('the refusal of a date says that JSON has none', async () => {

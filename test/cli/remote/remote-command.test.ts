@@ -1,4 +1,5 @@
 /** The command against an HTTP server with canned answers: exit codes, and one line for each error. */
+import { rejects } from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
@@ -6,6 +7,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { builtFile } from '../../../src/base/platform/built-files.ts';
 import { packageVersion } from '../../../src/base/versions/package-version.ts';
+import { workRemote } from '../../../src/cli/remote/work-remote.ts';
+import { parseVerb } from '../../support/cli/canned-remote.ts';
 import { cannedAnswers, HEALTHY } from '../../support/cli/canned-cluster.ts';
 import { runCommand, startCommand } from '../../support/cli/command.ts';
 import { runInProcess } from '../../support/cli/in-process.ts';
@@ -117,6 +120,30 @@ test('another version and another program each cause a single line', async () =>
     const strange = /^conclave: http:\S+ responds, but it is not a Conclave cluster\. It returned status 200\.$/m;
     assertFailure(await runInProcess(words.split(' '), at(other)), 1, strange);
   }
+});
+
+test('watch stops reading while its output is not read, and then goes on', async () => {
+  const event = 'event: cluster\ndata: {}\n\n';
+  await using service = await fakeService({}, (_call, response) => {
+    response.writeHead(200, { 'content-type': 'text/event-stream' }).end(event.repeat(2));
+    return true;
+  });
+  const unread = [9e6, 9e6, 0, 0];
+  const printed: number[] = [];
+  const stdout = { write: () => printed.push(unread.length) };
+  Object.defineProperty(process.stdout, 'writableLength', { configurable: true, get: () => unread.shift() ?? 0 });
+  try {
+    const terminal = {
+      stdout,
+      stderr: { write: () => true },
+      environment: {},
+      interrupt: new AbortController().signal,
+    };
+    await rejects(workRemote(parseVerb(`watch -o json --url ${service.url}`), terminal), /closed the event stream/);
+  } finally {
+    Reflect.deleteProperty(process.stdout, 'writableLength');
+  }
+  assert.equal(printed, [4, 1]);
 });
 
 test('a busy cluster that responds shortly after --timeout still names the cause', async () => {
