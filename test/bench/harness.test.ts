@@ -89,6 +89,42 @@ test('byCall measures each method, with the delays of injected faults', async ()
   );
 });
 
+test('byCall counts the calls that fail, and the runs of a watched query', async () => {
+  const load: Load = {
+    name: 'watched',
+    stateMachine: new URL('../support/machines/bank-machine.ts', import.meta.url),
+    maxOperations: 4,
+    setup: ({ cluster }) => cluster.disturbCalls({ calls: 'note', error: 'Timeout', count: Infinity }),
+    async operation({ cluster }) {
+      await cluster
+        .client(bank)
+        .note('lost')
+        .catch(() => null);
+      await cluster.client(bank).deposit('ann', 1);
+      await cluster
+        .client(bank)
+        .balance('nobody')
+        .catch(() => null);
+      for await (const _ of cluster.watch(bank).balance('ann')) break;
+    },
+  };
+  const result = await benchmark(load, { ...BRIEF, runMs: 60_000, byCall: true });
+  assert.equal(
+    result.measurements[0]?.calls?.map(({ name, isWatched, share, failed }) => [name, isWatched, share, failed]),
+    [
+      ['note', undefined, 0.25, 4],
+      ['deposit', undefined, 0.25, 0],
+      ['balance', undefined, 0.25, 4],
+      ['balance', true, 0.25, 0],
+    ],
+  );
+  assert.match(formatTable(result), /FAILED .*\nnote +25 % +\S+ +4 .*\n.*\n.*\nbalance \(watched\) /);
+  assert.match(formatCsv(result), /,isWatched\n(.*,\n){4}.*,balance,.*,true\n$/);
+  assert.not.match(formatTable(result), 'free client');
+  const measurements = result.measurements.map((row) => ({ ...row, rate: 10 }));
+  assert.match(formatTable({ measurements }), 'leave out the wait for a free client');
+});
+
 test('byCall keeps counting after the first fault of calls has begun', async () => {
   await using cluster = await startTestCluster({ nodes: 1 });
   const calls = await measureCalls(cluster, async (around) => {
