@@ -19,8 +19,12 @@ export function createEtcdHandle(host: EtcdHost, metadataHealth?: () => Promise<
 
   async function status(): Promise<EtcdStatus> {
     const publishHealth = monitor.begin();
-    const [report, metadata = null] = await Promise.all([host.report(), metadataHealth?.()]);
-    const checked = checkStore(report, metadata);
+    const [report, timers, metadata = null] = await Promise.all([
+      host.report(),
+      host.timers.status(true),
+      metadataHealth?.(),
+    ]);
+    const checked = { ...checkStore(report, metadata), ...timers };
     publishController(checked);
     publishHealth(checked);
     return checked;
@@ -45,7 +49,8 @@ export function createEtcdHandle(host: EtcdHost, metadataHealth?: () => Promise<
     async metrics(options) {
       const withMetadata =
         metadataHealth !== undefined && readFlag(readOptions(options, ['metadata']), 'metadata', true);
-      return { ...(await host.metrics()), metadata: withMetadata ? await metadataHealth() : null };
+      const timers = await host.timers.metrics(false);
+      return { ...(await host.metrics()), ...timers, metadata: withMetadata ? await metadataHealth() : null };
     },
     events: (options) => events.subscribe(readSignal(readOptions(options)['signal']) ?? null),
     [Symbol.asyncDispose]: () => host.close(),

@@ -66,6 +66,9 @@ export const CLUSTER = {
     'rejects what cannot be applied': shownBy('definitions/client', 'calls that the running definition', '.client('),
   },
   watch: { 'waits for a result that differs': shownBy('definitions/watch', 'it yields the present result', '.watch(') },
+  runTimers: {
+    'waits for each run': shownBy('definitions/timers/run-timers', 'it runs the earliest timer first', '.runTimers('),
+  },
   propose: {
     'waits for a quorum': needsQuorum((cluster) =>
       cluster.propose(bytesOf({ type: 'delete_topic', data: { name: 'orders' } })),

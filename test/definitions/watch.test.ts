@@ -1,13 +1,18 @@
-/** `watch()` in a cluster, and the share of the thread that its queries get. */
+/**
+ * `watch()` in a cluster, and the share of the thread that its queries get.
+ * @long Some tests wait for ticks of a second.
+ */
 import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { WatchedQueries, type WatchResponse } from '../../src/consensus/state-machine/watched-queries.ts';
 import { withCluster } from '../support/clusters.ts';
+import clocks, { type Clock } from '../support/machines/clocks-machine.ts';
 import jobs from '../support/machines/jobs-machine.ts';
 
 const test = suite('watching a query');
 const stateMachine = new URL('../support/machines/jobs-machine.ts', import.meta.url);
+const CLOCKS = new URL('../support/machines/clocks-machine.ts', import.meta.url);
 const DONE = { value: undefined, done: true };
 
 test('it yields the present result, skips equal and missed ones, and runs no query while idle', () =>
@@ -98,5 +103,67 @@ test('watched queries get a fifth of the time, and other queries are never defer
   queries.query(new Uint8Array());
   assert.equal([watch().isDeferred, usedMs], [true, before + 100]);
 });
+
+test('the runs of a tick get a twentieth of the time, and leave the share of other runs alone', () => {
+  let now = 0;
+  const queries = new WatchedQueries({ machine: { query: () => (now += 5) }, appliedIndex: () => 1, now: () => now });
+  const run = (watch: string) => !(queries.query({ watch, request: new Uint8Array() }) as WatchResponse).isDeferred;
+  let runs = 0;
+  for (let second = 1; second <= 100; second += 1) {
+    for (let watch = 0; watch < 512; watch += 1) runs += Number(run('tick'));
+    assert.ok(run('query'));
+    now = second * 1_000;
+  }
+  assert.ok(runs > 900 && runs < 1_100, `${runs} runs`);
+});
+
+test('a query that has read the clock runs again without a write, unless its clock stands', () =>
+  withCluster('ticks', { stateMachine: CLOCKS, nodes: 1 }, async (cluster) => {
+    const { runs, write } = cluster.client(clocks);
+    const deadline = Date.now() + 300;
+    const resting = [
+      cluster.watch(clocks).writes(),
+      cluster.watch(clocks, { now: 5 }).writes('this'),
+      cluster.watch(clocks, { now: () => 5 }).writes('Date'),
+    ];
+    await Promise.all(resting.map((watch) => watch.next()));
+    const afterWrite = Promise.all(resting.map(async (watch) => (await watch.next()).value as number));
+    const reach = async (clock: Clock): Promise<void> => {
+      for await (const isPast of cluster.watch(clocks).isPast(deadline, clock)) if (isPast) return;
+    };
+    await Promise.all((['this', 'Date', 'Temporal'] as const).map(reach));
+    const times = cluster.watch(clocks).time();
+    const first = await times.next();
+    assert.ok((await times.next()).value > first.value);
+    assert.is(await runs(), resting.length);
+    await write();
+    assert.equal(await afterWrite, [1, 1, 1]);
+  }));
+
+test('a clock that fails at a tick ends its watch', () =>
+  withCluster('failing clock', { stateMachine: CLOCKS, nodes: 1 }, async (cluster) => {
+    let now = 1;
+    const times = cluster.watch(clocks, { now: () => now }).time();
+    await times.next();
+    now = Number.NaN;
+    await rejects(times.next(), /now must be a number/);
+  }));
+
+test('costly queries that read the clock take turns', () =>
+  withCluster('turns', { stateMachine: CLOCKS, nodes: 1 }, async (cluster) => {
+    // One run uses up the share of a tick.
+    const watches = [1, 2, 3].map(() => cluster.watch(clocks).time(55));
+    await Promise.all(watches.map((watch) => watch.next()));
+    const rounds = watches.map(() => 0);
+    await Promise.all(
+      watches.map(async (watch, position) => {
+        for await (const _ of watch) {
+          rounds[position] = (rounds[position] ?? 0) + 1;
+          if (rounds.every((count) => count > 0)) await Promise.all(watches.map(async (each) => await each.return?.()));
+        }
+      }),
+    );
+    assert.equal(rounds, [1, 1, 1]);
+  }));
 
 test.run();

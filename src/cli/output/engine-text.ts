@@ -1,7 +1,9 @@
 /** Formats the status of a store on etcd, with its controller and its log, and names a user's state machine. */
 
-import type { EtcdStatus } from '../../index.ts';
+import type { EtcdStatus, TimerStatus } from '../../index.ts';
+import { warningInCommandTerms } from '../rewording.ts';
 import { formatBytes } from './tables.ts';
+import { timerText } from './timer-text.ts';
 
 const SHOWN_LENGTH = 8;
 
@@ -38,6 +40,10 @@ function leaderText({ controller, writer, head }: Pick<EtcdStatus, 'controller' 
 /** Shortens a process name. The names are long, and a prefix is enough to distinguish them. */
 export function processText(writer: string, here: string): string {
   return `process ${writer.slice(0, SHOWN_LENGTH)}${writer === here ? ' (here)' : ''}`;
+}
+
+export function timerFacts(timers: readonly TimerStatus[] = []): (readonly [name: string, value: string])[] {
+  return timers.map((timer, index) => [index === 0 ? 'timers' : '', warningInCommandTerms(timerText(timer))]);
 }
 
 /** `version`: the one in force. A state machine with bytes has none. */

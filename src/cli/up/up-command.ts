@@ -249,7 +249,7 @@ function addWorkOptions(command: Command, defaults: ClusterDefaults): Command {
         .env('CONCLAVE_TOKEN')
         .argParser(parseToken),
     )
-    .option('--read-only', 'refuse all changes over HTTP')
+    .option('--read-only', 'refuse all changes over HTTP, and run no timers')
     .addOption(new Option('--log-level <level>', 'log the events of all threads to stderr').choices(LOG_LEVELS))
     .addOption(timeoutOption('for the start, until the cluster is ready'));
 }

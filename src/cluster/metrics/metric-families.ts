@@ -13,6 +13,7 @@ import {
   eachRunningBroker,
   eachStore,
   eachThread,
+  eachTimer,
   ofMetadata,
   problem,
   whole,
@@ -281,6 +282,19 @@ const threads: readonly MetricFamily[] = [
   ),
 ];
 
+const timers: readonly MetricFamily[] = [
+  gauge(
+    'timer_overdue_seconds',
+    "How long ago a definition's timer has become due. 0 if it is not due.",
+    eachTimer(({ overdueMs }) => overdueMs / 1_000),
+  ),
+  gauge(
+    'timer_stuck',
+    "Whether a definition's timer has a problem, which the status names.",
+    eachTimer(({ isStuck }) => Number(isStuck)),
+  ),
+];
+
 const wholeProcess: readonly MetricFamily[] = [
   {
     name: 'process_cpu_seconds_total',
@@ -308,6 +322,7 @@ export const metricFamilies: readonly MetricFamily[] = [
   ...network,
   ...brokers,
   ...controller,
+  ...timers,
   ...threads,
   ...wholeProcess,
 ];

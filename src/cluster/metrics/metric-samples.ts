@@ -9,6 +9,7 @@ import type { HistogramCounts } from '../../consensus/metrics/histogram.ts';
 import type { MetadataStoreMetrics } from '../../consensus/metrics/metadata-store-meters.ts';
 import type { RaftNodeMetrics } from '../../consensus/metrics/raft-node-meters.ts';
 import type { ThreadUsage } from '../../consensus/metrics/thread-meter.ts';
+import type { TimerMetrics } from '../../definitions/timers/readings.ts';
 import type { ClusterMetrics, LinkMetrics, NodeMetrics } from './metrics.ts';
 
 export type Labels = Readonly<Record<string, string | number>>;
@@ -62,6 +63,11 @@ export const eachDirection =
     links
       .flatMap(({ directions }) => directions)
       .map((reported) => ({ labels: { from: reported.from, to: reported.to }, value: value(reported) }));
+
+export const eachTimer =
+  (value: Value<TimerMetrics>): Samples =>
+  ({ timers = [] }) =>
+    timers.map((reported) => ({ labels: { timer: reported.name }, value: value(reported) }));
 
 export const ofMetadata =
   (value: Value<MetadataHealth>): Samples =>

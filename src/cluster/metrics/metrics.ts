@@ -6,6 +6,7 @@ import type { MetadataStoreMetrics } from '../../consensus/metrics/metadata-stor
 import type { RaftNodeMetrics } from '../../consensus/metrics/raft-node-meters.ts';
 import type { ThreadUsage } from '../../consensus/metrics/thread-meter.ts';
 import type { ClientMetrics } from '../../consensus/client/client-metrics.ts';
+import type { TimerMetrics } from '../../definitions/timers/readings.ts';
 import type { LinkStatus } from '../status.ts';
 
 export interface NodeMetrics {
@@ -45,4 +46,6 @@ export interface ClusterMetrics {
   readonly links: readonly LinkMetrics[];
   /** As in `ClusterStatus`. Also null if it was not asked for. */
   readonly metadata: MetadataHealth | null;
+  /** Absent unless your definition has timers. */
+  readonly timers?: readonly TimerMetrics[];
 }

@@ -128,8 +128,12 @@ export class HandlerTimes {
   /** The name of the call that has recently taken most of the time. Empty if the calls have no names. */
   costliest(): string {
     const isRunning = (this.#running()?.ms ?? 0) > this.#get(Field.costliestMs);
-    const stored = isRunning ? this.#runningName : this.#costliestName;
-    return String.fromCharCode(...stored.subarray(1, 1 + (stored[0] ?? 0)));
+    return readName(isRunning ? this.#runningName : this.#costliestName);
+  }
+
+  /** The name of the call that is running. Null if there is none. */
+  runningName(): string | null {
+    return this.#running() === null ? null : readName(this.#runningName);
   }
 
   /** The slowest call is remembered for as long as it took. */
@@ -163,6 +167,10 @@ export class HandlerTimes {
   #get(position: number): number {
     return this.#fields[position] ?? 0;
   }
+}
+
+function readName(stored: Uint16Array): string {
+  return String.fromCharCode(...stored.subarray(1, 1 + (stored[0] ?? 0)));
 }
 
 function writeName(stored: Uint16Array, name: string): void {

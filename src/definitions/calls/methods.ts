@@ -33,6 +33,10 @@ export function callNamesOf({ commands, queries }: AnyDefinition): string[] {
   return Object.keys({ ...commands, ...queries });
 }
 
+export function timerNamesOf({ timers = {} }: AnyDefinition): string[] {
+  return Object.keys(timers);
+}
+
 /** The commands and queries of a client's definition. */
 export function handlersOf(definition: unknown): object {
   if (isDefinition(definition))

@@ -45,6 +45,8 @@ export type EtcdLogInput =
   | { readonly kind: 'takeOver' }
   /** No caller waits for that any more. */
   | { readonly kind: 'cancelTakeover' }
+  /** See `ControllerTerm.setPassive`. */
+  | { readonly kind: 'setPassive'; readonly isPassive: boolean }
   /** This process ends, so another one must become the controller. */
   | { readonly kind: 'resign' };
 

@@ -68,6 +68,7 @@ export class DashboardBuilder {
       ...(isEtcd(status) ? withoutNodes(status, metrics) : this.#members(status, metrics)),
       ...(advice !== undefined && { advice }),
       stateMachine: served.machine && { name: served.machine.name, version: status.version ?? null },
+      ...(status.timers && { timers: status.timers }),
       partition: partitionIn(metrics),
       healthy,
       reasons,

@@ -13,6 +13,7 @@ import type {
   LinkStatus,
   MetadataHealth,
   NodeStatus,
+  TimerStatus,
 } from '../../index.ts';
 
 export interface FaultSummary {
@@ -42,6 +43,8 @@ export interface DashboardState {
   readonly engine: EtcdStatus | null;
   /** Null: the cluster replicates Kafka's metadata. `version` is the one in force, and null without a definition. */
   readonly stateMachine: { readonly name: string; readonly version: number | null } | null;
+  /** Absent unless the definition has timers. */
+  readonly timers?: readonly TimerStatus[];
   readonly leader: number | null;
   readonly term: number;
   readonly healthy: boolean;

@@ -89,6 +89,7 @@ const metrics: ClusterMetrics = {
     partitions: 40,
     problems: [{ reason: 'fencedBrokers', count: 2, names: ['1', '2'], detail: '' }],
   },
+  timers: [{ name: 'expire', overdueMs: 1_500, isStuck: true }],
 };
 
 const lines = prometheusText(metrics).split('\n');

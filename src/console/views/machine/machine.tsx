@@ -6,11 +6,12 @@ import { usePageState } from '../../store.ts';
 import { EntryTable } from '../cluster/log-entries.tsx';
 import { CallForm } from './call-form.tsx';
 import { StatePanel } from './state-tree.tsx';
+import { TimersPanel } from './timers.tsx';
 
 export function MachineView(): JSX.Element | null {
   const { dashboard } = usePageState();
   if (dashboard === null || dashboard.stateMachine === null) return null;
-  const { stateMachine, engine, leader } = dashboard;
+  const { stateMachine, engine, leader, timers = [] } = dashboard;
   return (
     <>
       <ViewHead
@@ -23,6 +24,7 @@ export function MachineView(): JSX.Element | null {
       <div class="halves">
         <div class="column">
           <CallForm />
+          {timers.length > 0 && <TimersPanel timers={timers} now={dashboard.at} />}
           {engine === null && (
             <Panel title="Log">
               <EntryTable isBrief />
