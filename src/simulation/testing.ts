@@ -32,11 +32,13 @@ export type { CommandCounts, CommittedCall, DefinitionWorkloadOptions, Draw, Sim
 export interface SimulateOptions<Machine extends StateMachine = StateMachine>
   extends UserOptions<Machine>, RunOptions {}
 
-export interface SimulateDefinitionOptions<State = object, Commands = object, Queries = object>
-  extends DefinitionWorkloadOptions<State, Commands, Queries>, RunOptions {}
+export interface SimulateDefinitionOptions<State = object, Commands = object, Queries = object, Timers = object>
+  extends DefinitionWorkloadOptions<State, Commands, Queries, Timers>, RunOptions {}
 
-type OptionsFor<Given> = [Given] extends [StateMachineDefinition<infer State, infer Commands, infer Queries>]
-  ? SimulateDefinitionOptions<State, Commands, Queries>
+type OptionsFor<Given> = [Given] extends [
+  StateMachineDefinition<infer State, infer Commands, infer Queries, infer Timers>,
+]
+  ? SimulateDefinitionOptions<State, Commands, Queries, Timers>
   : SimulateOptions<Given extends (() => infer Machine extends StateMachine) ? Machine : StateMachine>;
 
 export interface RunOptions {
@@ -62,7 +64,7 @@ export interface SimulateReport {
   readonly faults: Readonly<Record<string, number>>;
   /** How often the built-in checks ran. */
   readonly checks: number;
-  /** For a definition, by command: how many committed calls have returned, and how many have thrown. */
+  /** For a definition, by command and timer: how many committed calls have returned, and how many have thrown. */
   readonly commands?: Readonly<Record<string, CommandCounts>>;
   readonly failure?: SimulateFailure;
 }
@@ -117,8 +119,8 @@ const HINTS: Readonly<Record<string, string>> = {
 // A library that is loaded after this module may keep a reference, as in `const { random } = Math`.
 wrapFunctions();
 
-export function simulate<State, Commands, Queries>(
-  options: SimulateDefinitionOptions<State, Commands, Queries>,
+export function simulate<State, Commands, Queries, Timers = object>(
+  options: SimulateDefinitionOptions<State, Commands, Queries, Timers>,
 ): SimulateReport;
 export function simulate<Machine extends StateMachine>(options: SimulateOptions<Machine>): SimulateReport;
 /** The compiler explains only why the last overload fails. This one takes the options that fit `stateMachine`. */

@@ -194,6 +194,7 @@ const FAILURES: Record<Check, Failure> = {
   upgrade: userMachine('a migrate that throws', 'definitions/simulated-upgrades'),
   'unexpected error': userMachine('a TypeError in only some calls', 'definitions/simulate'),
   'declared result': userMachine('a result whose JSON does not match', 'definitions/simulate'),
+  'stuck timer': userMachine('a stuck timer fails the run', 'definitions/timers/simulated-timers'),
   assertion: knownBug,
   'invariant: a counter ends at 30': userMachine('an invariant that breaks is named'),
 };

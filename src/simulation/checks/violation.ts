@@ -105,6 +105,7 @@ export type Check =
   | 'upgrade'
   | 'unexpected error'
   | 'declared result'
+  | 'stuck timer'
   | `${'invariant' | 'postcondition'}: ${string}`;
 export type CheckCounts = Record<Invariant, number>;
 

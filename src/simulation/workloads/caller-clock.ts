@@ -36,6 +36,11 @@ export class CallerClock {
     this.elapsedMs += this.#drawStep(random);
   }
 
+  /** Moves on to the first tick that is not before this time. */
+  advanceTo(unixMs: number): void {
+    this.elapsedMs = Math.max(this.elapsedMs, Math.ceil(unixMs / this.#tickMs) * this.#tickMs - this.#startUnixMs);
+  }
+
   #drawStep(random: Draw): number {
     const maxStepMs = this.#maxStepMs;
     if (maxStepMs === undefined) return random.integer(0, SMALL_STEP_MS);

@@ -7,9 +7,12 @@ import type { CommittedCall } from './user-postconditions.ts';
 /** Each method describes a call, which the simulator makes later. */
 type Calls<All> = { readonly [Name in keyof All]: (...args: ArgumentsOf<All[Name]>) => Uint8Array };
 
-export interface DefinitionWorkloadOptions<State, Commands, Queries> {
+/** To a postcondition, the run of a timer is a command without arguments and without a result. */
+type Runs<Timers> = Record<keyof Timers, (state: never) => undefined>;
+
+export interface DefinitionWorkloadOptions<State, Commands, Queries, Timers = object> {
   /** The result of `defineStateMachine()`. */
-  readonly stateMachine: StateMachineDefinition<State, Commands, Queries>;
+  readonly stateMachine: StateMachineDefinition<State, Commands, Queries, Timers>;
   /**
    * Returns a client's next command, as in `(random, bank) => bank.deposit('ann', random.integer(1, 9))`. `state` is
    * recent and read-only, so that the command can name a valid id or token. Without it, the calls are generated from
@@ -20,8 +23,8 @@ export interface DefinitionWorkloadOptions<State, Commands, Queries> {
   readonly queries?: (random: Draw, queries: Calls<Queries>, state: Readonly<State>) => Uint8Array;
   /** Conditions that must always hold, by name. Checked after each command and after a snapshot is restored. */
   readonly invariants?: Readonly<Record<string, (state: State) => boolean>>;
-  /** Conditions that must hold for each committed call of a command, by name. */
-  readonly postconditions?: Readonly<Record<string, (call: CommittedCall<State, Commands>) => boolean>>;
+  /** Conditions that must hold for each committed call of a command and each run of a timer, by name. */
+  readonly postconditions?: Readonly<Record<string, (call: CommittedCall<State, Commands & Runs<Timers>>) => boolean>>;
   /** The largest step of `this.now` between two commands. Set it above your longest lease. Default: under a second. */
   readonly maxClockStepMs?: number;
   /** `this.now` is a multiple of this. With a divisor of your leases, calls land exactly on deadlines. Default: 1. */

@@ -1,4 +1,4 @@
-/** The warnings by which a passing simulation admits that it has not tested long times, or an upgrade. */
+/** The warnings by which a passing simulation admits that it has not tested long times, a timer or an upgrade. */
 import type { AnyDefinition } from '../../definitions/definition.ts';
 import { versionOf } from '../../definitions/versions/versions.ts';
 
@@ -15,6 +15,10 @@ export function describeUntestedTime({ maxClockStepMs }: Options, longestRunMs: 
     `The definition reads this.now, but no simulated run has covered more than ${Math.ceil(longestRunMs / 1_000)} seconds, ` +
       'so nothing that lasts longer has expired. Set maxClockStepMs above your longest lease or timeout.',
   ];
+}
+
+export function describeUntestedTimers(names: readonly string[]): string[] {
+  return names.map((name) => `The timer "${name}" has never run, since no simulated call has made it due.`);
 }
 
 /** For generated calls that begin with the newest version. */

@@ -65,9 +65,9 @@ export class CallCoverage {
 
   warnings(hasFailed: boolean, counts: Readonly<Record<string, CommandCounts>>): string[] {
     if (hasFailed) return [...this.#storedNaN.values()];
-    const untested = Object.entries(counts).flatMap(
-      ([command, each]) => this.#obstacleOf(command) ?? this.#describeUntested(command, each) ?? [],
-    );
+    const untested = Object.entries(counts)
+      .filter(([name]) => this.#commands.includes(name))
+      .flatMap(([command, each]) => this.#obstacleOf(command) ?? this.#describeUntested(command, each) ?? []);
     return [...untested, ...this.#describeEmptyLists(), ...this.#storedNaN.values()];
   }
 
