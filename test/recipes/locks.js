@@ -1,6 +1,6 @@
 /**
- * A lock service with leases. It has no timer, since a node may apply a command days after the others. A lease has
- * expired once a caller's clock says so. A wrong clock can end a lease early, which the fencing token makes safe.
+ * A lock service with leases. A lease has expired once a caller's clock says so, which a watch of `leaseOf` notices.
+ * So it needs no timer. A wrong clock can end a lease early, which the fencing token makes safe.
  */
 import { defineStateMachine } from 'conclave/state-machine';
 
