@@ -96,8 +96,18 @@ const parts = {
     ],
     types: ['kafka/broker', 'metadata'],
   },
+  remote: {
+    may: [
+      'consensus/client',
+      'consensus/state-machine/request-id',
+      'definitions/calls/methods',
+      'definitions/format',
+      'metadata/controller-requests',
+    ],
+    types: ['definitions/definition', 'metadata/store', 'metadata/watching'],
+  },
   index: {
-    may: ['cluster', 'drill', 'etcd', 'offline', ...clients, 'metadata'],
+    may: ['cluster', 'drill', 'remote', 'etcd', 'offline', ...clients, 'metadata'],
     types: ['kafka/broker', ...core, 'consensus/ports', 'consensus/metrics', 'runtime', 'kafka/registry'],
   },
   service: {
@@ -113,27 +123,32 @@ const parts = {
       'cluster/internals',
       'cluster/kafka/internals',
       'cluster/status',
+      'consensus/state-machine/remote-session-id',
       'consensus/state-machine/request-id',
+      'consensus/state-machine/session-table',
       'consensus/metrics/histogram',
       'consensus/client/limits',
+      'consensus/client/options',
       'consensus/client/uncounted',
       'etcd/is-etcd',
       'definitions/calls/arguments',
       'definitions/calls/json-schemas',
       'definitions/calls/methods',
       'definitions/calls/results',
+      'definitions/format',
       'definitions/values/examples',
       'definitions/values/json-value',
       'definitions/values/leaves',
       'index',
       'kafka/registry/files',
       'kafka/registry/contexts',
+      'remote/store-methods',
+      'remote/wire',
     ],
     types: [
       'cluster/kafka/isolation/isolation-state',
       'metadata',
       'definitions/definition',
-      'definitions/format',
       'definitions/state-pages',
       'kafka/registry/records',
       'kafka/registry/formats',
@@ -223,7 +238,7 @@ const brokerParts = ['log', 'replication', 'security', 'findings', 'shortcuts', 
 const drillParts = ['service', 'places', 'faults', 'plan', 'evidence', 'verdicts', 'output', 'trace', 'runs'];
 
 /** The folders of `src/service`, in the same order. */
-const serviceParts = ['requests', 'results', 'api', 'isolation', 'live', 'waiting', 'routes', 'http'];
+const serviceParts = ['requests', 'results', 'api', 'isolation', 'live', 'waiting', 'routes', 'batches', 'http'];
 
 /** A part does not include the parts within its folder. So a grant of a state machine is none of its client. */
 function pathOf(part) {

@@ -212,7 +212,10 @@ export default defineConfig({
     },
     // They run in the process of whoever embeds a cluster. The command and its HTTP service have their own.
     {
-      files: ['src/{consensus/client,definitions/client,metadata/store,cluster,runtime}/**/*.ts', 'src/etcd/*.ts'],
+      files: [
+        'src/{consensus/client,definitions/client,metadata/store,cluster,remote,runtime}/**/*.ts',
+        'src/etcd/*.ts',
+      ],
       rules: {
         'no-restricted-globals': ['error', ...realTimers.map((name) => ({ name, message: TAKE_REAL_TIME }))],
         'no-restricted-properties': ['error', { object: 'process', property: 'nextTick', message: TAKE_REAL_TIME }],

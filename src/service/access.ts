@@ -32,11 +32,6 @@ export function findAccessProblem(access: Access, names: OptionNames): string | 
   return `Other machines can reach the service under ${names.allowedHosts} ${published}, so ${names.token} is required.`;
 }
 
-/** Whether a header can carry it. */
-export function isToken(text: string): boolean {
-  return /^[\x21-\x7e]*$/.test(text);
-}
-
 /** Returns the name in the form of a URL's `hostname`. `refuse` gets the message for a wrong name. */
 export function parseAllowedHost(name: string, option: string, refuse: (message: string) => Error): string {
   const url = `http://${name}`;

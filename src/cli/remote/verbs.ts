@@ -5,7 +5,7 @@
 
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { VerbResult, RemoteFormat } from './verb-result.ts';
-import { isToken } from '../../service/access.ts';
+import { isToken } from '../../base/input/token.ts';
 import { usageError } from '../errors.ts';
 import { secretIn } from '../../base/input/text-input.ts';
 import { parseTimeout, withScheme } from '../options.ts';

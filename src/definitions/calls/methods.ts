@@ -56,6 +56,12 @@ export function createMethods(handlers: object, call: (name: string, args: unkno
   return Object.setPrototypeOf(methods, Object.prototype) as object;
 }
 
+/** The refusal of a client with another definition. `running` is null for Kafka's metadata. */
+export function otherDefinition(wanted: string, running: string | null): string {
+  const other = running === null ? "Kafka's metadata" : `"${running}"`;
+  return `This client is for the state machine "${wanted}", but ${other} is running.`;
+}
+
 /** The refusal of a call that the version in force lacks. It is a logged result too, so it names nothing local. */
 export function notInVersion(
   { name, version, limitedBy }: Pick<Description, 'name' | 'version' | 'limitedBy'>,

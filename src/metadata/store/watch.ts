@@ -57,6 +57,11 @@ export class Watch implements AsyncIterableIterator<WatchedChange, undefined>, F
     return this.#feed;
   }
 
+  /** All changes up to this index were delivered. While the reader waits, later entries without a change count too. */
+  get deliveredIndex(): number {
+    return this.#waiting.length === 0 ? this.lastIndex : Math.max(this.lastIndex, this.#feed?.position() ?? 0);
+  }
+
   /** Continues in this feed after `lastIndex`. */
   follow(feed: ChangeFeed): void {
     this.#feed?.remove(this);

@@ -24,15 +24,22 @@ export class LongResponses {
 
   /** `read` is called when this response may begin. */
   async send(context: Context, read: () => Promise<object>): Promise<Response> {
-    if (this.#held === this.#limits.longAnswers) await new Promise<void>((begin) => this.#waiting.push(begin));
-    else this.#held += 1;
     const { outgoing } = context.env;
-    try {
-      if (outgoing.destroyed) return RESPONSE_ALREADY_SENT;
+    await this.hold(async () => {
+      if (outgoing.destroyed) return;
       const response = await read();
       outgoing.writeHead(200, { 'Content-Type': 'application/json' });
       await this.#write(outgoing, response);
-      return RESPONSE_ALREADY_SENT;
+    });
+    return RESPONSE_ALREADY_SENT;
+  }
+
+  /** Runs `work` once it may hold the memory of a long response. */
+  async hold(work: () => Promise<void>): Promise<void> {
+    if (this.#held === this.#limits.longAnswers) await new Promise<void>((begin) => this.#waiting.push(begin));
+    else this.#held += 1;
+    try {
+      await work();
     } finally {
       const next = this.#waiting.shift();
       if (next === undefined) this.#held -= 1;

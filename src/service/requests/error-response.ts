@@ -110,6 +110,10 @@ export function invalid(message: string): Refusal {
   return new Refusal('InvalidArgument', message);
 }
 
+export function readOnlyRefusal(): Refusal {
+  return new Refusal('ReadOnly', 'This service is read-only.');
+}
+
 export function serviceStopping(): ClusterError {
   return new ClusterError('Stopped', 'This service is stopping.');
 }

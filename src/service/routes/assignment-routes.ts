@@ -2,19 +2,15 @@
 import { applyLeaderMove, type LeaderMove } from '../../cluster/kafka/faults/move-leader.ts';
 import type { Parts } from '../parts.ts';
 import { readInteger, waitOf } from '../requests/body.ts';
-import { Refusal } from '../requests/error-response.ts';
 import type { Context, RouteTable } from '../requests/route-table.ts';
+import { hasBrokers, refuseAssignment } from './running-brokers.ts';
 
 const PARTITION = '/v1/topics/:name/partitions/:partition';
 
 export function addAssignmentRoutes(app: RouteTable, { served: { cluster }, store }: Parts): void {
-  // A killed broker counts too: it keeps its messages, and can be restarted.
-  const hasBrokers = (): boolean => (cluster?.brokerIds.length ?? 0) > 0;
   const targetOf = (context: Context): [topic: string, partition: number] => {
-    if (!hasBrokers()) return [context.req.param('name'), readInteger(context.req.param('partition'), 'The partition')];
-    const reason =
-      'Setting a partition directly could lose messages while brokers run. Reassign it, or move its leader.';
-    throw new Refusal('BrokersRunning', reason);
+    refuseAssignment(cluster);
+    return [context.req.param('name'), readInteger(context.req.param('partition'), 'The partition')];
   };
   app.patch(PARTITION, async (context) =>
     context.json(await store.updatePartition(...targetOf(context), context.var.body, waitOf(context))),
@@ -29,10 +25,9 @@ export function addAssignmentRoutes(app: RouteTable, { served: { cluster }, stor
   app.post('/v1/leaders', async (context) => {
     const move = context.var.body as unknown as LeaderMove;
     const { topic, partition, broker } = move;
-    const moved =
-      cluster !== null && hasBrokers()
-        ? cluster.moveLeader({ topic, partition }, broker)
-        : applyLeaderMove(null, store, move, waitOf(context));
+    const moved = hasBrokers(cluster)
+      ? cluster.moveLeader({ topic, partition }, broker)
+      : applyLeaderMove(null, store, move, waitOf(context));
     return context.json({ broker: await moved });
   });
 }

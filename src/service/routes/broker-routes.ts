@@ -6,7 +6,7 @@ import { describeBroker } from '../results/brokers.ts';
 import type { Parts } from '../parts.ts';
 import type { RouteTable } from '../requests/route-table.ts';
 import { memberActions } from './member-routes.ts';
-import { Refusal } from '../requests/error-response.ts';
+import { refuseHeartbeat } from './running-brokers.ts';
 
 const BROKER_ID = 'The broker id';
 
@@ -35,8 +35,7 @@ export function addBrokerRoutes(app: RouteTable, { served: { cluster }, store }:
   });
   app.post('/v1/brokers/:id/heartbeat', async (context) => {
     const brokerId = readInteger(context.req.param('id'), BROKER_ID);
-    if (cluster?.brokerIds.includes(brokerId) === true)
-      throw new Refusal('BrokersRunning', `Broker ${brokerId} was started here, and sends its own heartbeats.`);
+    refuseHeartbeat(cluster, brokerId);
     const { brokerEpoch } = await knownBroker(store, brokerId, waitOf(context));
     return context.json(await store.heartbeat({ brokerEpoch, ...context.var.body, brokerId }, waitOf(context)));
   });

@@ -7,12 +7,12 @@ import type { Description } from '../../definitions/format.ts';
 import type { Step } from '../../definitions/state-pages.ts';
 import type { CommonParts } from '../parts.ts';
 import { readInteger, waitOf } from '../requests/body.ts';
-import { errorBody, errorStatus, invalid, Refusal } from '../requests/error-response.ts';
+import { errorBody, errorStatus, invalid } from '../requests/error-response.ts';
 import { publicErrorBody } from '../requests/public-error.ts';
 import type { Context, RouteTable } from '../requests/route-table.ts';
-import type { Served, ServedMachine } from '../served.ts';
+import type { Served } from '../served.ts';
 import { DEFAULT_ROWS, MAX_ROWS } from './browse-routes.ts';
-import { MachineCalls, type DefinedMachine } from './machine-calls.ts';
+import { defined, machineCallsOf, type DefinedMachine, type MachineCalls } from './machine-calls.ts';
 import { createMissingVersionCheck } from './missing-version.ts';
 
 const BLAMES_CALLER: readonly number[] = [400, 404];
@@ -20,8 +20,7 @@ const BLAMES_CALLER: readonly number[] = [400, 404];
 export function addMachineRoutes(app: RouteTable, parts: CommonParts): void {
   const { served } = parts;
   const { machine } = served;
-  let created: MachineCalls | undefined;
-  const calls = (): MachineCalls => (created ??= new MachineCalls(defined(machine), parts));
+  const calls = (): MachineCalls => machineCallsOf(parts);
   const findMissingVersion = createMissingVersionCheck(served);
   app.get('/v1/calls', async (context) => context.json(await calls().list(context)));
   app.get('/v1/calls/openapi.json', async (context) => {
@@ -49,7 +48,7 @@ export function addMachineRoutes(app: RouteTable, parts: CommonParts): void {
  * Whether this process has failed, and not the call. An earlier attempt may have taken effect, so the status must ask
  * for a retry, whatever the error's code.
  */
-function isUnavailable(error: unknown, served: Served): boolean {
+export function isUnavailable(error: unknown, served: Served): boolean {
   if (!(error instanceof ClusterError) || error.code === 'OutcomeUnknown') return false;
   return served.hasEnded() || errorStatus(error) === 500;
 }
@@ -58,17 +57,6 @@ function isUnavailable(error: unknown, served: Served): boolean {
 function refuseWithout(missing: Description, { definition }: DefinedMachine, name: string): ClusterError {
   const kind = Object.hasOwn(definition.queries, name) ? 'query' : 'command';
   return new ClusterError('InvalidArgument', notInVersion(missing, kind, name), { reason: 'notInVersion' });
-}
-
-function defined(machine: ServedMachine | null): DefinedMachine {
-  if (machine === null) {
-    const reason = "This cluster replicates Kafka's metadata, and calls need one from conclave up --state-machine.";
-    throw new Refusal('OtherStateMachine', reason);
-  }
-  const { name, definition } = machine;
-  if (definition !== null) return { ...machine, definition };
-  const reason = `The state machine "${name}" works with bytes, and only one from defineStateMachine() has calls and a readable state.`;
-  throw new Refusal('OtherStateMachine', reason);
 }
 
 /** A local read, so that it also shows a node without a majority, or one whose state differs. */

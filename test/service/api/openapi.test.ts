@@ -12,6 +12,7 @@ import { startTestCluster } from '../../support/clusters.ts';
 import { OPERATIONS } from '../../../src/service/api/operations.ts';
 import type { Parts } from '../../../src/service/parts.ts';
 import { createHttpApp } from '../../../src/service/http/http-app.ts';
+import { BATCH_PATH } from '../../../src/remote/wire.ts';
 import { PAGE_PATHS } from '../../../src/service/routes/page-routes.ts';
 import { routesOf } from '../../../src/service/routes/routes.ts';
 import { startService, type Service } from '../../../src/service/service.ts';
@@ -60,7 +61,8 @@ test('it lists exactly the routes that are served, each under an id of its own',
   const listed = Object.entries(document.paths).flatMap(([path, verbs]) =>
     Object.keys(verbs).map((verb) => `${verb} ${path.replace(/\{(\w+)\}/g, ':$1')}`),
   );
-  assert.equal(listed.sort(), served.filter((route) => !PAGE_PATHS.includes(route.slice('get '.length))).sort());
+  const unlisted = [...PAGE_PATHS.map((path) => `get ${path}`), `post ${BATCH_PATH}`];
+  assert.equal(listed.sort(), served.filter((route) => !unlisted.includes(route)).sort());
   const ids = Object.values(document.paths).flatMap((verbs) => Object.values(verbs).map((each) => each.operationId));
   assert.is(new Set(ids).size, listed.length);
 });
