@@ -2,7 +2,7 @@
  * Sends HTTP requests. Node can take a proxy from the environment, and then uses it even for 127.0.0.1. But a proxy
  * cannot reach this machine's loopback, and must not read a token.
  */
-import type { Agent, IncomingMessage, RequestOptions } from 'node:http';
+import type { Agent, ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import { isIP } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { urlToHttpOptions } from 'node:url';
@@ -30,23 +30,28 @@ const directAgents = new Map<string, Agent>();
  * Sends a request with `node:http`. Node's `fetch` compiles its parser in each process, which takes longer than all the
  * rest of a command.
  */
-export async function sendRequest(url: string, { body, ...request }: Request): Promise<IncomingMessage> {
-  const { protocol, port } = new URL(url);
-  const module = await (protocol === 'https:' ? import('node:https') : import('node:http'));
-  const { ClientRequest } = await import('node:http');
-  const agent = directAgents.getOrInsertComputed(protocol, () => new module.Agent(AGENT_OPTIONS));
-  // Node would take port 0 of a URL for no port, and connect to port 80.
-  const options: RequestOptions = { ...request, port };
+export function sendRequest(url: string, { body, ...request }: Request): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    // Proxy libraries replace `request`, so a direct request must avoid it.
-    (isDirect(url, request)
-      ? new ClientRequest({ ...urlToHttpOptions(new URL(url)), ...options, agent }, resolve)
-      : module.request(url, options, resolve)
-    )
+    prepareRequests(url, request)()
+      .on('response', resolve)
       .on('error', reject)
       .on('close', () => reject(Object.assign(new Error('the connection was closed'), { code: 'ECONNRESET' })))
       .end(body);
   });
+}
+
+/** Returns a function that opens one request. Its caller sends the body. */
+export function prepareRequests(url: string, request: Omit<Request, 'body'>): () => ClientRequest {
+  const { protocol, port } = new URL(url);
+  const http = process.getBuiltinModule('node:http');
+  const module = protocol === 'https:' ? process.getBuiltinModule('node:https') : http;
+  // Node would take port 0 of a URL for no port, and connect to port 80.
+  const options: RequestOptions = { ...request, port };
+  if (!isDirect(url, request)) return () => module.request(url, options);
+  const agent = directAgents.getOrInsertComputed(protocol, () => new module.Agent(AGENT_OPTIONS));
+  const direct = { ...urlToHttpOptions(new URL(url)), ...options, agent };
+  // Proxy libraries replace `request`, so a direct request must avoid it.
+  return () => new http.ClientRequest(direct);
 }
 
 /** The body is null unless it is JSON. A request to another machine follows redirects. */
