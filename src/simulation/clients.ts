@@ -278,11 +278,12 @@ export function noteReadResult({ confirmed }: Clients, { member }: SimulatedNode
   );
 }
 
-/** A read may stay open only if its node has crashed, or has left the cluster before it applied the read's index. */
-export function areReadsAnswered({ nodes }: World, { confirmed }: Clients): boolean {
+/** A read may stay open only if its node has crashed, or has left the cluster before it compared the read's index. */
+export function areReadsAnswered({ nodes, history }: World, { confirmed }: Clients): boolean {
   return confirmed.values().every(({ position, instanceId, index }) => {
     const node = must(nodes[position], 'a node');
-    return node.instanceId !== instanceId || node.machine.appliedIndex < index;
+    const neededIndex = node.store?.hasMissedHash === true ? history.committed.length : index;
+    return node.instanceId !== instanceId || node.machine.appliedIndex < neededIndex;
   });
 }
 

@@ -37,6 +37,7 @@ export const FAULT_KINDS = [
   'membershipChange',
   'forcedSnapshot',
   'divergedReplica',
+  'overwrittenHash',
   'clockJump',
   'eventLoopStall',
   'clientRetry',

@@ -57,6 +57,8 @@ export interface StoreThread {
   /** The node's open admission, as far as the store knows. */
   readonly admission: number | null;
   readonly isDiverged: boolean;
+  /** Whether its results wait for a running sum of the hashes, which may need further entries. */
+  readonly hasMissedHash: boolean;
   post(message: StoreInput): void;
   takeSnapshot(): void;
 }

@@ -8,6 +8,7 @@ import type { StoreToEngine } from '../consensus/engine.ts';
 import { packPayloads, payloadAt, type EntryRun, type PackedPayloads } from '../consensus/raft/entries.ts';
 import type { Leadership } from '../consensus/raft/messages.ts';
 import { openUnaddressed, type Result } from '../consensus/state-machine/envelope.ts';
+import type { ComparingStore } from '../consensus/node/acknowledged-hashes.ts';
 import type { ClientId } from '../consensus/node/effects.ts';
 import { NodeStore, type NodeStoreOptions } from '../consensus/node/node-store.ts';
 import { RaftHashes } from '../consensus/node/raft-hashes.ts';
@@ -50,6 +51,7 @@ export class SimulatedStore implements StoreThread {
   #controllerTerm: number | null = null;
   /** How many applied writes of `#leaderTerm` have no result yet. */
   #owedResults = 0;
+  #check: ComparingStore['check'] | undefined;
   /** The index of each read that has no response yet, by its id. */
   readonly #waitingReads = new Map<number, number>();
 
@@ -75,7 +77,7 @@ export class SimulatedStore implements StoreThread {
       callTimeoutMs: Number.POSITIVE_INFINITY,
       pullWindowBytes: world.plan.pullBytes,
       postHost: (message) => this.#postClient(null, message),
-      hashes: compared && ((store) => new RaftHashes(store, new SharedHashes(compared.hashes))),
+      hashes: compared && ((store) => this.#openHashes(store, compared.hashes)),
       isTracing: false,
     });
     this.#store.attachClient(BROKER, (message) => this.#postClient(BROKER, message));
@@ -83,6 +85,10 @@ export class SimulatedStore implements StoreThread {
 
   get isDiverged(): boolean {
     return this.#divergence?.isDiverged === true;
+  }
+
+  get hasMissedHash(): boolean {
+    return Number.isFinite(this.#check?.missedIndex);
   }
 
   post(message: StoreInput): void {
@@ -99,6 +105,11 @@ export class SimulatedStore implements StoreThread {
     });
   }
 
+  #openHashes(store: ComparingStore, memory: SharedArrayBuffer): RaftHashes {
+    this.#check = store.check;
+    return new RaftHashes(store, new SharedHashes(memory));
+  }
+
   #receive(message: StoreInput): void {
     const node = this.#node;
     if (message.kind === 'leadership') this.#followLeadership(message.leadership);
@@ -109,12 +120,14 @@ export class SimulatedStore implements StoreThread {
       checkReceivedSnapshot(this.#world.history, node, message.write.snapshot);
     }
     this.#store.receiveFromNode(message);
-    // A diverged store sends no results.
-    if (this.isDiverged) this.#owedResults = 0;
+    const { hasMissedHash } = this;
+    if (hasMissedHash) countFault(this.#world.faults, 'overwrittenHash');
+    // A diverged store sends no results. One that has missed a hash holds them, and drops them for a snapshot.
+    if (this.isDiverged || (message.kind === 'snapshotWrite' && !hasMissedHash)) this.#owedResults = 0;
     // Where replicas are compared, a read also waits for the leader's hashes.
     if (this.#world.checksProgress && this.#divergence === undefined) checkWaitingReads(node, this.#waitingReads);
     demand(
-      this.#owedResults === 0,
+      this.#owedResults === 0 || hasMissedHash,
       'result reaches its client',
       () => `node ${node.member.id} owes ${this.#owedResults} results at index ${node.machine.appliedIndex}`,
     );

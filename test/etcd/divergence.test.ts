@@ -11,6 +11,7 @@ import { eventually } from '../support/deadline.ts';
 import { score } from '../support/machines/drifting-machine.ts';
 import type { EtcdCluster } from '../support/etcd/etcd-cluster.ts';
 import { keysInEtcd } from '../support/etcd/etcd-gateway.ts';
+import { startRelay } from '../support/etcd/relay.ts';
 import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.ts';
 import { warningsOf } from '../support/warnings.ts';
 
@@ -189,13 +190,41 @@ for (const kind of ['a definition', 'bytes'] as const)
 
 onCluster('a linearizable read of an entry without a hash decides which run counts', async (etcd) => {
   await warningsOf(async () => {
-    await using writer = await connect(etcd, '/reads', 'step=1', { compareResults: false });
+    using relay = await startRelay(etcd.endpoints[0] ?? '');
+    await using writer = await connect(etcd, '/reads', 'step=1', {
+      compareResults: false,
+      endpoints: [relay.endpoint],
+    });
     await using first = await connect(etcd, '/reads', 'step=100');
     await using second = await connect(etcd, '/reads', 'step=1');
     await add(writer, 1);
-    assert.is(await first.client(score).points(), 100);
+    // Otherwise the writer's snapshot might decide first.
+    const release = relay.holdResponses();
+    assert.is(await first.client(score).points().finally(release), 100);
     await rejects(second.client(score).points(), /has diverged/);
     assert.is(await second.client(score, { consistency: 'local' }).points(), 1);
+  });
+});
+
+onCluster('a stalled writer whose hash was trimmed gets the result that the snapshot has', async (etcd) => {
+  const options = { stateMachine: scriptedMachine, trailingEntries: 0 };
+  const call = (replica: ConnectedStateMachine) => replica.propose(entryOf('threadId'), { requestId: 'once' });
+  await warningsOf(async () => {
+    using relay = await startRelay(etcd.endpoints[0] ?? '');
+    await using other = await connect(etcd, '/trimmed', '', options);
+    await using stalled = await connect(etcd, '/trimmed', '', { ...options, endpoints: [relay.endpoint] });
+    const { index } = await stalled.propose(entryOf('count'));
+    const release = relay.holdResponses();
+    const late = call(stalled);
+    await eventually(async () => (await other.status()).appliedIndex > index, 'the entry of the stalled writer');
+    const stored = await call(other);
+    await other.takeSnapshot();
+    // Its watch would still bring the hash.
+    relay.reset();
+    release();
+    assert.equal(await late, stored);
+    await stalled.takeSnapshot();
+    assert.is((await stalled.status()).divergence, undefined);
   });
 });
 

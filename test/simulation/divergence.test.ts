@@ -16,12 +16,15 @@ const SEEDS = isInFull ? 300 : 20;
 
 test('no seed violates a property, with or without a difference', () => {
   let diverged = 0;
+  let overwritten = 0;
   for (let seed = 1; seed <= SEEDS; seed += 1) {
     const { failure, faults } = simulateDivergence({ seed });
     assert.is(failure?.message, undefined, `seed ${seed}`);
     if (faults.divergedReplica !== undefined) diverged += 1;
+    if (faults.overwrittenHash !== undefined) overwritten += 1;
   }
   assert.ok(diverged > SEEDS / 5 && diverged < SEEDS, `${diverged} seeds with a divergence`);
+  assert.ok(overwritten > SEEDS / 5, `${overwritten} seeds with an overwritten hash`);
 });
 
 test("a follower's read that waits under a diverged leader is answered once a sound node leads", () => {

@@ -10,7 +10,15 @@ import { compareProcesses, type DivergenceFigures } from './detectors/etcd-diver
 
 const test = suite('processes on etcd that differ, simulated');
 const SEEDS = isInFull ? 2_000 : 100;
-const LEAST_PER_SEED: DivergenceFigures = { acknowledged: 10, read: 3, saved: 1, diverged: 1, restarted: 0.3 };
+const LEAST_PER_SEED: DivergenceFigures = {
+  acknowledged: 10,
+  read: 3,
+  readUnhashed: 0.3,
+  saved: 1,
+  reloaded: 0.05,
+  diverged: 1,
+  restarted: 0.3,
+};
 
 test(`${SEEDS} seeds: all results and reads fit one run, and a clean restart continues it`, async () => {
   const runs: DivergenceFigures[] = [];

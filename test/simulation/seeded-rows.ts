@@ -107,6 +107,7 @@ export const ROWS: readonly string[] = [
   'a broker responds with a stale offset from its cache',
   'an entry of a definition runs on the wrong version',
   'a replica that differs serves, or its state wins',
+  'a sound process on etcd waits without an end',
 ];
 
 /** The reasons why these rows have no defect. */

@@ -3,8 +3,9 @@
  * the two engines. On both, the hashes cover the log without a gap, and the first hash of an entry counts. Types only.
  */
 import type { AnsweredReads, HashesToStore } from '../engine.ts';
-import type { StoreToHost } from '../ports/messages.ts';
+import type { ListedResults, StoreToHost } from '../ports/messages.ts';
 import type { EntryRun } from '../raft/entries.ts';
+import type { NewSnapshot } from '../storage/snapshot-store.ts';
 import type { HashedEntry } from './hashed-entries.ts';
 import type { ResultCheck } from './result-check.ts';
 import type { StoreShell } from './store-shell.ts';
@@ -27,12 +28,16 @@ export interface AcknowledgedHashes {
    * have one by then.
    */
   publish(): void;
-  /** Has the results of a linearizable read reach their caller once the applied entries are compared. */
+  /** Has the results of writes reach their caller once the applied entries are compared. Call `publish` first. */
+  sendWrites(results: ListedResults, post: Post): void;
+  /** The same for the results of a linearizable read. */
   sendRead(results: AnsweredReads, post: Post): void;
   /** Compares with the hashes that have become known without a message. */
   refresh(): void;
   receive(message: HashesToStore): void;
-  /** Called when a snapshot has replaced the entries up to its index. */
+  /** Gets each captured state, and returns the snapshot to keep. */
+  captured(snapshot: NewSnapshot): NewSnapshot;
+  /** Called when a snapshot has replaced the state. */
   restored(snapshotIndex: number): void;
 }
 

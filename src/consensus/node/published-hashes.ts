@@ -27,9 +27,11 @@ export class PublishedHashes {
     }
   }
 
-  forgetUpTo(lastIndex: number): void {
-    this.#check.forgetUpTo(lastIndex);
-    for (const index of this.#expected.keys()) if (index <= lastIndex) this.#expected.delete(index);
+  /** A snapshot has replaced the state. The engine reads the hashes after it again. */
+  clear(): void {
+    this.#check.forgetUpTo(Number.POSITIVE_INFINITY);
+    this.#expected.clear();
+    this.#migrations.clear();
   }
 
   readonly #agrees = ({ index, hash, migrationHash }: HashedEntry): boolean | null => {

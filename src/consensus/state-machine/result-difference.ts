@@ -2,8 +2,8 @@
 
 export interface ResultDifference {
   /**
-   * `entry`: the result or the writes of the entry at `index` differ. `state`: `verify()` has found that the whole
-   * state differs at `index`, which may have begun earlier.
+   * `entry`: the result or the writes of the entry at `index` differ. `state`: `verify()` or the running sum of the
+   * hashes has shown that the whole state differs at `index`, which may have begun earlier.
    */
   readonly kind: 'entry' | 'state';
   readonly index: number;

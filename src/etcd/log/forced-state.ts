@@ -22,6 +22,8 @@ const SAVED_BY_OTHER = `Another process has saved its state before ${ADVICE.forc
 export class ForcedState {
   readonly #config: Pick<EtcdLogConfig, 'writer' | 'startsFromSnapshot'>;
   #hasJoined = false;
+  /** A process that has loaded an older snapshot meets the same batches again. */
+  #lastForceIndex = 0;
   /** The last force whose snapshot is not known to be saved. One that a start has replayed may have failed long ago. */
   #pending: { readonly index: number; readonly writer: string } | null = null;
 
@@ -35,7 +37,8 @@ export class ForcedState {
 
   /** Called for each batch, before the store gets it. */
   follow({ isForced, firstIndex: index, writer }: LogBatch): void {
-    if (isForced !== true || writer === this.#config.writer) return;
+    if (isForced !== true || writer === this.#config.writer || index <= this.#lastForceIndex) return;
+    this.#lastForceIndex = index;
     if (this.#hasJoined) throw new ReplacedState(FORCED_BY_OTHER);
     this.#pending = { index, writer };
   }

@@ -3,15 +3,19 @@ import { rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { NodeStoreOptions } from '../../../src/consensus/node/node-store.ts';
-import { createHashMemory, SharedHashes } from '../../../src/consensus/node/shared-hashes.ts';
+import { RaftHashes } from '../../../src/consensus/node/raft-hashes.ts';
+import { ResultCheck } from '../../../src/consensus/node/result-check.ts';
+import { createHashMemory, KEPT_HASHES, SharedHashes } from '../../../src/consensus/node/shared-hashes.ts';
 import { ResultFile } from '../../../src/consensus/storage/result-file.ts';
 import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.ts';
 import { sessionOf } from '../state-machine/replicated-tester.ts';
 import { DrivenStore, onRaft, READ_TEXT } from './driven-store.ts';
+import { TimedShell } from './timed-shell.ts';
 
 const test = suite('stores that share their hashes');
 const FOLLOWED = { answer: false };
 const AT_A = { kind: 'entry', index: 2, command: 'add' };
+const NO_CHANGES = '012345';
 
 /** The result starts a store. One with a suffix has other code. */
 function createCluster(slots?: number) {
@@ -20,6 +24,14 @@ function createCluster(slots?: number) {
     new DrivenStore({ hashes: onRaft(new SharedHashes(memory)), ...options }, suffix);
 }
 
+const hashed = (index: number, hash: number) => ({
+  index,
+  session: '',
+  sequence: 1,
+  hash,
+  migrationHash: null,
+  isComplete: true,
+});
 const kindsOf = ({ toHost }: DrivenStore) => toHost.splice(0).map(({ kind }) => kind);
 
 function read(driven: DrivenStore, index = driven.state.appliedIndex) {
@@ -134,21 +146,100 @@ test('a diverged leader responds to no write, and makes no other store diverge',
   assert.is(sound.commit('b', FOLLOWED).commit('c').store.resultDifference(), null);
 });
 
-test('a hash that is no longer kept counts as equal, and a late leader overwrites no newer one', () => {
+test('a late leader overwrites no newer hash', () => {
   const start = createCluster(4);
   start().commit('+abcdefg');
   const late = start('!').commit('+abc');
-  assert.is(late.store.resultDifference(), null);
   assert.equal(late.commit('d', FOLLOWED).store.resultDifference(), { kind: 'entry', index: 5, command: 'add' });
   assert.is(start().commit('+abcdefg', FOLLOWED).store.resultDifference(), null);
 });
 
+test('a store whose hash is overwritten serves and saves nothing until its running sum is the acknowledged one', () => {
+  const start = createCluster(4);
+  start().commit('+abcdefg');
+  const late = start('', { snapshotEntries: 2 }).commit('+a', FOLLOWED).commit('bc');
+  assert.equal([read(late), late.snapshotsLater()], [[], []]);
+  assert.equal(kindsOf(late.commit('defg', FOLLOWED)), ['answers', 'readAnswers']);
+  assert.is(late.snapshotsLater()[0], 2);
+});
+
+test('a difference in an overwritten hash is found, even if all later hashes are equal', () => {
+  for (const slots of [1, 2, 4]) {
+    const start = createCluster(slots);
+    start().commit(`+a${NO_CHANGES}`);
+    // Its second entry has the hash that the later ones have put into its slot.
+    const late = start().commit('+9', FOLLOWED);
+    assert.equal(read(late), []);
+    late.commit(NO_CHANGES, FOLLOWED);
+    assert.equal(late.store.resultDifference(), { kind: 'state', index: 8, command: null });
+    assert.equal(kindsOf(late), ['divergence', 'readsRefused']);
+  }
+});
+
+test('a store that stays behind by more than the ring still gets its entries compared', () => {
+  const start = createCluster(7);
+  const leader = start().commit('+ab').commit('cde').commit('fghijk');
+  const late = start().commit('+a', FOLLOWED);
+  assert.equal(read(late), []);
+  leader.commit('lmnopq');
+  assert.equal(kindsOf(late.commit('b', FOLLOWED)), ['readAnswers']);
+});
+
+test('a store that continues from a snapshot knows its running sum', () => {
+  const start = createCluster(4);
+  const leader = start('', { snapshotEntries: 3 }).commit('+ab');
+  leader.snapshotsLater();
+  const late = start();
+  const { index, bytes } = leader.store.snapshots.read({
+    to: { id: 2, incarnation: 'a' },
+    index: 3,
+    offset: 0,
+    length: 1 << 20,
+  });
+  const snapshot = { ...leader.state.capture().description, index };
+  late.store.receiveFromNode({ kind: 'snapshotWrite', write: { snapshot, offset: 0, bytes, done: true } });
+  leader.commit('cdefghijk');
+  assert.equal(read(late.commit('cdefghijk', FOLLOWED)), ['readAnswers']);
+});
+
+test('a follower that is far ahead publishes its hashes instead of forgetting them', () => {
+  const memory = createHashMemory();
+  const open = (): [RaftHashes, ResultCheck] => {
+    const check = new ResultCheck({ definition: undefined });
+    const store = { shell: new TimedShell(), check, appliedIndex: () => KEPT_HASHES + 1, record: () => undefined };
+    return [new RaftHashes(store as never, new SharedHashes(memory)), check];
+  };
+  const compare = (firstHash: number) => {
+    const [hashes, check] = open();
+    const entries = Array.from({ length: KEPT_HASHES + 1 }, (_, place) =>
+      hashed(place + 1, place === 0 ? firstHash : 0),
+    );
+    hashes.applied({ runs: [], entries, isOwn: false });
+    return [check.comparedIndex, check.difference?.kind];
+  };
+  assert.equal(
+    [compare(1), compare(1), compare(2)],
+    [
+      [Infinity, undefined],
+      [Infinity, undefined],
+      [0, 'state'],
+    ],
+  );
+});
+
 test('an upgrade differs if only the result of its migrate does', () => {
-  const hashes = new SharedHashes(createHashMemory());
-  const upgrade = { index: 2, session: sessionOf(1), sequence: 1, hash: 5, migrationHash: 7, isComplete: true };
-  hashes.publish(upgrade);
-  hashes.complete(upgrade.index);
-  assert.equal([hashes.agrees(upgrade), hashes.agrees({ ...upgrade, migrationHash: 8 })], [true, false]);
+  const shared = new SharedHashes(createHashMemory());
+  const differences = [7, 7, 8].map((migrationHash) => {
+    const check = new ResultCheck({ definition: undefined });
+    const store = { shell: new TimedShell(), check, appliedIndex: () => 2, record: () => undefined };
+    new RaftHashes(store as never, shared).applied({
+      runs: [],
+      entries: [{ ...hashed(2, 5), migrationHash }],
+      isOwn: true,
+    });
+    return check.difference?.command;
+  });
+  assert.equal(differences, [undefined, undefined, 'migrate']);
 });
 
 test('a follower keeps its snapshot only once its entries are compared, and drops it if they differ', () => {

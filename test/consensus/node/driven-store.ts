@@ -15,12 +15,12 @@ import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 import { BOOTSTRAP, opening, sessionOf } from '../state-machine/replicated-tester.ts';
 import { TimedShell } from './timed-shell.ts';
 
-/** Appends letters to a text. With a `suffix`, it stands for changed code. */
+/** Appends letters to a text, and ignores digits. With a `suffix`, it stands for changed code. */
 export const defineText = (suffix = '') =>
   defineStateMachine({
     name: 'text',
     state: () => ({ text: '' }),
-    commands: { add: (state, letter: string) => (state.text += letter + suffix) },
+    commands: { add: (state, letter: string) => (/\d/.test(letter) ? '' : (state.text += letter + suffix)) },
     queries: { text: ({ text }) => text },
   });
 

@@ -122,9 +122,24 @@ test('a state awaits the hashes of its own results only, and an overdue one is s
   assert.equal(check.difference, { kind: 'entry', index: 2, command: null });
 });
 
-test('only the newest entries of a writer without hashes are kept', () => {
+test('the entries of a writer without hashes are forgotten only once they are settled', () => {
   const check = applyBytes(2 ** 17 + 1);
-  assert.equal([check.comparedIndex, check.isConfirmed], [2 ** 16 + 1, false]);
+  assert.is(check.comparedIndex, 0);
+  check.stopAwaiting(2 ** 16);
+  check.applied([], [], () => null);
+  assert.equal([check.isUncompared(2 ** 16), check.comparedIndex, check.isConfirmed], [false, 2 ** 16, false]);
+});
+
+test('the engine gets the hashes of many uncompared entries, although no result waits for them', () => {
+  const many = 2 ** 17 + 1;
+  const shell = new TimedShell();
+  const check = new ResultCheck({ definition: undefined });
+  const results = Array.from({ length: many }, (_, place) => ({ session, sequence: 1, index: place + 1, result: 'a' }));
+  onEtcd({ shell, check } as never).applied({ runs: [], entries: hashEntries([], results, undefined), isOwn: false });
+  assert.equal(
+    shell.posted.map((each) => each.kind === 'ownHashes' && [each.hashes.length, each.isForReads]),
+    [[many, true]],
+  );
 });
 
 test.run();

@@ -9,12 +9,13 @@ import { diskFailure } from '../../../src/consensus/storage/disk.ts';
 import { ResultFile } from '../../../src/consensus/storage/result-file.ts';
 import { createVolatileSnapshots } from '../../../src/consensus/storage/volatile-snapshots.ts';
 import { hashEntries } from '../../../src/consensus/node/hashed-entries.ts';
-import { createHashMemory, SharedHashes } from '../../../src/consensus/node/shared-hashes.ts';
 import { PublishedHashes } from '../../../src/consensus/node/published-hashes.ts';
 import { ResultCheck } from '../../../src/consensus/node/result-check.ts';
 import type { StoreToHost } from '../../../src/consensus/ports/messages.ts';
 import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.ts';
-import { decodeValue } from '../../../src/definitions/format.ts';
+import { BuiltInQuery, decodeValue, encodeCall } from '../../../src/definitions/format.ts';
+import { INDEX_REQUEST } from '../../../src/consensus/engine.ts';
+import { packReads } from '../../../src/consensus/state-machine/packed-reads.ts';
 import { sessionOf } from '../state-machine/replicated-tester.ts';
 import { query, restoredFrom } from '../../definitions/replicas.ts';
 import { defineText, DrivenStore, onEtcd, onRaft, READ_TEXT, textOf } from './driven-store.ts';
@@ -186,12 +187,12 @@ test('every field of a result counts in the comparison of a state machine with b
   assert.equal(differences, [2]);
 });
 
-function startOn(disk: FaultyDisk, suffix = ''): DrivenStore {
+function startOn(disk: FaultyDisk, suffix = '', format?: 2): DrivenStore {
   if (!disk.list('.').includes('data')) disk.makeFolder('data');
-  const hashes = new SharedHashes(createHashMemory());
+  const hashes = onRaft();
   // As the leader of the start does.
-  hashes.complete(REPLAY.replayEnd);
-  return new DrivenStore({ resultFile: new ResultFile(disk, 'data'), hashes: onRaft(hashes) }, suffix);
+  new DrivenStore({ hashes }, suffix).commit('+ab', { format });
+  return new DrivenStore({ resultFile: new ResultFile(disk, 'data'), hashes }, suffix);
 }
 const REPLAY = { answer: false, replayEnd: 3 };
 
@@ -207,8 +208,8 @@ test('a replay with changed code ends the store before it has saved a state or a
 test('a start saves its replay only if each command has had an equal hash of its writes', () => {
   const savedAfter = (acknowledged: string, format?: 2): number[] => {
     const disk = new FaultyDisk();
-    startOn(disk).commit(acknowledged, { format });
-    const restarted = startOn(disk).commit('+ab', { ...REPLAY, format });
+    startOn(disk, '', format).commit(acknowledged, { format });
+    const restarted = startOn(disk, '', format).commit('+ab', { ...REPLAY, format });
     assert.equal(restarted.snapshotsLater(), [], 'the start has not passed yet');
     restarted.store.saveConfirmedReplay();
     return restarted.snapshotsLater();
@@ -224,6 +225,47 @@ test('a retry acknowledges a replayed command that had no hash, so it is recorde
   retried.commit('b', { replayEnd: REPLAY.replayEnd });
   assert.throws(replayOtherwise, /"add" at log index 2 has another result/);
   assert.equal(retried.snapshotsLater(), [4]);
+});
+
+const READS = [
+  { name: "a user's query", request: READ_TEXT, isUsers: true },
+  { name: 'a watch', request: { watch: 'query', request: READ_TEXT }, isUsers: true },
+  { name: 'the read of the version in force', request: encodeCall(BuiltInQuery.describe, [], 0), isUsers: false },
+  { name: 'the read of the log index', request: INDEX_REQUEST, isUsers: false },
+];
+for (const { name, request, isUsers } of READS) {
+  test(`${name} ${isUsers ? 'acknowledges a' : 'acknowledges no'} replayed command that had no hash`, () => {
+    const reads = { kind: 'reads', index: 3, batch: packReads({ id: 1, requests: [request] }) } as const;
+    const disk = new FaultyDisk();
+    const inFolder = startOn(disk);
+    inFolder.store.receiveFromNode(reads);
+    inFolder.commit('+ab', REPLAY);
+    assert[isUsers ? 'ok' : 'not'](isReplayRefused(disk));
+    const onSharedLog = new DrivenStore(SHARED).commit('+ab', { answer: false, replayEnd: Infinity });
+    onSharedLog.store.receiveFromNode(reads);
+    for (const driven of [inFolder, onSharedLog]) assert.equal(driven.snapshotsLater(), isUsers ? [3] : []);
+  });
+}
+
+function isReplayRefused(disk: FaultyDisk): boolean {
+  try {
+    startOn(disk, '!').commit('+ab', REPLAY);
+    return false;
+  } catch (error) {
+    assert.match(String(error), /its replay of the log differs/);
+    return true;
+  }
+}
+
+test('a local read acknowledges no replay, and neither does one that its follower refuses', () => {
+  const disk = new FaultyDisk();
+  const local = startOn(disk).commit('+ab', REPLAY);
+  local.store.receiveFromClient({ kind: 'query', batch }, null);
+  const hashes = onRaft();
+  const follower = new DrivenStore({ resultFile: new ResultFile(disk, 'data'), hashes }).commit('+ab', REPLAY);
+  follower.store.receiveFromNode({ kind: 'reads', index: 3, batch });
+  new DrivenStore({ hashes }, '!').commit('+ab');
+  assert.equal([local.snapshotsLater(), follower.snapshotsLater(), isReplayRefused(disk)], [[], [], false]);
 });
 
 test('on etcd too, a start saves its replay only if each command has had an equal hash of its writes', () => {

@@ -2,8 +2,16 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ResultHashes } from '../../../src/consensus/engine.ts';
+import { ForcedState } from '../../../src/etcd/log/forced-state.ts';
 import { put, unconditional, type KvOperation } from '../../../src/etcd/log/kv.ts';
-import { afterIndexes, decodeHashes, encodeHashes, hashesKey, keys } from '../../../src/etcd/log/layout.ts';
+import {
+  afterIndexes,
+  decodeHashes,
+  encodeHashes,
+  hashesKey,
+  keys,
+  type LogBatch,
+} from '../../../src/etcd/log/layout.ts';
 import { UnsettledHashes } from '../../../src/etcd/log/unsettled-hashes.ts';
 import { Prefix, type DrivenLog } from './driven-logs.ts';
 
@@ -15,7 +23,9 @@ function start() {
   const prefix = new Prefix();
   const one = prefix.start(BANK);
   const other = prefix.start(BANK);
-  one.write(['a', 'b', 'c']);
+  one.write(['a', 'b']);
+  prefix.wait();
+  one.write(['c']);
   prefix.wait();
   return { prefix, one, other };
 }
@@ -95,7 +105,7 @@ test('a read leaves the hashes to their writer at first, and then publishes them
   assert.equal([storedIn(prefix), releasedBy(other)], [hashesOf(22), 2]);
 });
 
-test('a hash that is missing below the last hashed index is not waited for, and not published', () => {
+test('without a snapshot, a hash that is missing below the last hashed index is not waited for, and not published', () => {
   const { prefix, one, other } = start();
   other.isWatchLate = true;
   send(one, hashesOf(22, 33));
@@ -213,10 +223,66 @@ test('many hashes are published in several keys', () => {
   assert.equal([prefix.etcd.read(keys.hashes, afterIndexes(keys.hashes)).length, releasedBy(other)], [3, 20_001]);
 });
 
-test('only the newest hashes that cannot be published are kept', () => {
+test('no hash that cannot be published is forgotten', () => {
   const unsettled = new UnsettledHashes();
   unsettled.addOwn(Array.from({ length: 2 ** 17 + 1 }, (_, place) => [place + 1, 0]));
-  assert.is(unsettled.settledIndex, 2 ** 16);
+  assert.is(unsettled.settledIndex, 0);
+});
+
+/** Saves a snapshot of the first two commands, and trims their hashes. */
+function saveSnapshot(prefix: Prefix, log: DrivenLog): void {
+  log.fromStore({ kind: 'snapshotDurable', index: 3 });
+  prefix.wait();
+  const to = { id: 0, incarnation: '' };
+  log.fromStore({ kind: 'snapshotChunk', to, index: 3, offset: 0, bytes: Uint8Array.of(1), done: true });
+  prefix.wait();
+}
+
+for (const [name, published] of Object.entries({ 'was trimmed': hashesOf(22, 33), 'was never published': [] })) {
+  test(`a snapshot replaces a newer state if it covers an entry whose hash ${name}`, () => {
+    const { prefix, one, other } = start();
+    other.isWatchLate = published.length > 0;
+    send(one, published);
+    saveSnapshot(prefix, one);
+    send(other, hashesOf(0, 0, 0));
+    prefix.wait();
+    assert.equal([releasedBy(other), storedIn(prefix), other.toStore('snapshotWrite').length], [1, [], 1]);
+    other.fromStore({ kind: 'snapshotRestored', index: 3, ok: true });
+    prefix.wait();
+    assert.equal([other.toHost('hashesDropped').length, other.committed], [1, ['a', 'b', 'c', 'c']]);
+    send(other, [[4, 44]]);
+    prefix.wait();
+    assert.equal([releasedBy(other), storedIn(prefix), other.toStore('snapshotWrite').length], [4, [[4, 44]], 1]);
+  });
+}
+
+test('a later difference releases no result whose hash was trimmed', () => {
+  const { prefix, one, other } = start();
+  other.isWatchLate = true;
+  send(one, hashesOf(22, 33));
+  saveSnapshot(prefix, one);
+  send(one, [[4, 44]]);
+  prefix.wait();
+  send(other, hashesOf(0, 0, 0));
+  prefix.wait();
+  assert.equal([releasedBy(other), other.toStore('hashDiffers').length], [1, 1]);
+});
+
+test('reads continue behind a write whose hash etcd refuses', () => {
+  const { prefix, other } = start();
+  prefix.etcd.isFull = true;
+  send(other, hashesOf(22));
+  prefix.wait(100);
+  assert.equal([other.toHost('hashesRefused'), releasedBy(other)], [[{ kind: 'hashesRefused', index: 2 }], 1]);
+});
+
+test('a force that a start has replayed does not end the process when it is applied again', () => {
+  const forced = new ForcedState({ writer: 'here', startsFromSnapshot: true });
+  const batch = { isForced: true, firstIndex: 5, writer: 'other' } as LogBatch;
+  forced.follow(batch);
+  forced.joined();
+  assert.not.throws(() => forced.follow(batch));
+  assert.throws(() => forced.follow({ ...batch, firstIndex: 6 }), /no longer counts/);
 });
 
 test.run();

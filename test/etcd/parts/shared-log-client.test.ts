@@ -70,4 +70,24 @@ test('a divergence drops the held results, so that a later force releases none',
   assert.equal([host.receive({ kind: 'hashesPublished', index: 3 }), host.refused], ['', [1]]);
 });
 
+test('a replaced state drops its results, whichever of the store and the log reports it first', () => {
+  for (const first of ['store', 'log']) {
+    const host = new Host();
+    const fromStore = (): void => {
+      host.write('a', 3);
+      host.read(1, 3);
+      host.receive({ kind: 'stateReplaced' });
+      host.write('b', 3);
+      host.read(2, 4);
+    };
+    const fromLog = (): void => {
+      if (first === 'store') host.receive({ kind: 'hashesRefused', index: 4 });
+      host.receive({ kind: 'hashesDropped' });
+      host.receive({ kind: 'hashesPublished', index: 3 });
+    };
+    for (const report of first === 'store' ? [fromStore, fromLog] : [fromLog, fromStore]) report();
+    assert.equal([host.sent, host.refused], ['b', [1]]);
+  }
+});
+
 test.run();

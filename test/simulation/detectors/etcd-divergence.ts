@@ -1,16 +1,18 @@
 /**
  * One to three processes on etcd, whose commands may differ on purpose. They write, retry, read, stall, close and are
  * killed. All acknowledged results, linearizable reads and saved snapshots must fit one run, and the process that has
- * published hashes last must stay sound. In the end, a clean restart of all must continue from its state.
+ * published hashes last must stay sound. That holds beside a trimmed log too. Every read of a sound process must end,
+ * even while etcd stays full, and a process of any age must replace a dead controller in time. In the end, a clean
+ * restart of all must continue from the last publisher's state.
  */
 import { createRandom, drawChance, drawInteger, type Random } from '../../../src/base/random/random.ts';
 import type { KeyChange } from '../../../src/etcd/log/kv.ts';
-import { afterAll, chunksOf, decodeSnapshotRecord, keys } from '../../../src/etcd/log/layout.ts';
+import { afterAll, chunksOf, decodeHead, decodeSnapshotRecord, keys } from '../../../src/etcd/log/layout.ts';
 import { Lineage } from '../../../src/simulation/checks/lineage.ts';
 import type { NetworkFaults } from './etcd/connection.ts';
 import { EtcdModel } from './etcd/etcd-model.ts';
 import { writerOf } from './etcd/log-process.ts';
-import { ReplicaProcess } from './etcd/replica-process.ts';
+import { CONTROLLER_TIMEOUT_MS, ReplicaProcess } from './etcd/replica-process.ts';
 import { VirtualTime } from './etcd/virtual-time.ts';
 import { demand } from './finding.ts';
 
@@ -18,19 +20,36 @@ const STEPS = 120;
 const STEP_MS = 60;
 const CLOSE_MS = 8_000;
 const POLL_INTERVAL_MS = 100;
+/** Longer than any stall, and the repeated requests after it. */
+const CALM_MS = 8_000;
+/** Includes the start, and the further wait of a diverged process. */
+const CLAIM_MS = 6 * CONTROLLER_TIMEOUT_MS;
+const AGES_MS = [0, 30_000, 86_400_000];
+const TRAILING_ENTRIES = [0, 3, 1_000];
 const NO_FAULTS = { slowRate: 0, lossRate: 0, watchCutRate: 0, watchLossRate: 0, slipRate: 0, isDown: false };
 
-export type DivergenceFigures = Record<'acknowledged' | 'read' | 'saved' | 'diverged' | 'restarted', number>;
+type Figure = 'acknowledged' | 'read' | 'readUnhashed' | 'saved' | 'reloaded' | 'diverged' | 'restarted';
+export type DivergenceFigures = Record<Figure, number>;
 
 export async function compareProcesses(seed: number): Promise<DivergenceFigures> {
   const run = new DivergenceRun(createRandom(seed));
   await run.doHarm();
+  await run.endReads();
   await run.restartAll();
+  await run.replaceController();
   return run.figures;
 }
 
 class DivergenceRun {
-  readonly figures: DivergenceFigures = { acknowledged: 0, read: 0, saved: 0, diverged: 0, restarted: 0 };
+  readonly figures: DivergenceFigures = {
+    acknowledged: 0,
+    read: 0,
+    readUnhashed: 0,
+    saved: 0,
+    reloaded: 0,
+    diverged: 0,
+    restarted: 0,
+  };
   readonly #random: Random;
   readonly #time: VirtualTime;
   readonly #faults: NetworkFaults;
@@ -39,13 +58,13 @@ class DivergenceRun {
   readonly #count: number;
   /** The share of commands that differ between processes. */
   #variantRate: number;
-  /** A correct run also meets a full etcd and trimmed hashes, in which a difference can escape. */
   readonly #isCorrect: boolean;
+  readonly #trailingEntries: number;
   /** By the value that it has put into the key of the last hashed index. */
   readonly #publishers = new WeakMap<Uint8Array, ReplicaProcess>();
   #lastPublisher: ReplicaProcess | undefined;
   #processes: ReplicaProcess[] = [];
-  #writers = 0;
+  readonly #started: ReplicaProcess[] = [];
 
   constructor(random: Random) {
     this.#random = random;
@@ -53,6 +72,7 @@ class DivergenceRun {
     this.#count = drawInteger(random, 1, 4);
     this.#isCorrect = drawChance(random, 0.25);
     this.#variantRate = this.#isCorrect ? 0 : 0.15;
+    this.#trailingEntries = this.#pick(TRAILING_ENTRIES);
     const delays = { delayMs: drawInteger(random, 2, 40), watchDelayMs: drawInteger(random, 2, 200) };
     this.#faults = { ...NO_FAULTS, ...delays, lossRate: drawChance(random, 0.5) ? 0.02 : 0, slowRate: 0.05 };
   }
@@ -66,9 +86,29 @@ class DivergenceRun {
     }
   }
 
+  /** In half of the runs, etcd becomes full amid some last writes, and stays so. */
+  async endReads(): Promise<void> {
+    const time = this.#time;
+    Object.assign(this.#faults, NO_FAULTS);
+    for (const process of this.#processes) process.write();
+    await this.#wait(time.delay(4 * this.#faults.delayMs));
+    this.#etcd.isFull = drawChance(this.#random, 0.5);
+    for (const process of this.#processes) process.read();
+    await this.#waitInSteps(CALM_MS);
+    const waiting = this.#processes.filter(
+      ({ isGone, isDiverged, pendingReads }) => !isGone && !isDiverged && pendingReads > 0,
+    );
+    // In a new log, no read is confirmed before the first entry.
+    const hasEntries = this.#etcd.read(keys.head).length > 0;
+    demand(
+      !hasEntries || waiting.length === 0,
+      'every read ends',
+      () => `${waiting.length} sound processes serve no read`,
+    );
+  }
+
   /** After a kill of the last publisher, no process may be able to repeat its run, and a refused start is right. */
   async restartAll(): Promise<void> {
-    Object.assign(this.#faults, NO_FAULTS);
     this.#etcd.isFull = false;
     await this.#waitInSteps(2 * CLOSE_MS);
     if (!this.#isCorrect && this.#lastPublisher?.isGone !== false) return;
@@ -86,14 +126,37 @@ class DivergenceRun {
     this.figures.restarted += 1;
   }
 
+  async replaceController(): Promise<void> {
+    for (const process of this.#processes) process.kill();
+    this.figures.reloaded = this.#started.reduce((sum, { reloads }) => sum + reloads, 0);
+    const { term } = decodeHead(this.#etcd.read(keys.head), undefined);
+    const { log } = this.#start();
+    for (let waitedMs = 0; log.status().head.term <= term; waitedMs += POLL_INTERVAL_MS) {
+      demand(waitedMs < CLAIM_MS, 'a controller in time', () => `no process has claimed a term after ${waitedMs} ms`);
+      await this.#wait(POLL_INTERVAL_MS);
+    }
+  }
+
+  #pick<Item>(items: readonly Item[]): Item {
+    return items[drawInteger(this.#random, 0, items.length)] as Item;
+  }
+
+  /** The process logs a write, and hears nothing more, while the others write and trim the log. */
+  #stallBesideTrim(stalled: ReplicaProcess): void {
+    const time = this.#time;
+    stalled.write();
+    time.after(time.delay(4 * this.#faults.delayMs), () => stalled.connection.cut(time.now + time.delay(3_000)));
+    for (const other of this.#processes) if (other !== stalled) time.after(time.delay(500), () => other.takeSnapshot());
+  }
+
   #harm(): void {
     const random = this.#random;
     const time = this.#time;
     const all = this.#processes;
-    const any = all[drawInteger(random, 0, all.length)] as ReplicaProcess;
+    const any = this.#pick(all);
     const soon = (call: () => void): void => time.after(time.delay(STEP_MS), call);
     const harms: Record<string, readonly [weight: number, happens: () => void]> = {
-      write: [20, () => any.write()],
+      write: [14, () => any.write()],
       allWrite: [12, () => all.forEach((each) => soon(() => each.write()))],
       retry: [10, () => any.retry()],
       read: [20, () => any.read()],
@@ -104,14 +167,18 @@ class DivergenceRun {
       kill: [3, () => any.kill()],
       cutOff: [2, () => any.connection.cut(time.now + time.delay(1_000))],
       watchStalls: [3, () => any.connection.stallWatch(time.now + time.delay(2_000))],
-      quota: [2, () => (this.#etcd.isFull = this.#isCorrect && !this.#etcd.isFull)],
+      stallBesideTrim: [4, () => this.#stallBesideTrim(any)],
+      portStalls: [2, () => any.stallPort(this.#pick(['log', 'store'] as const), time.now + time.delay(3_000))],
+      fills: [1, () => soon(() => (this.#etcd.isFull = true))],
+      isFreed: [5, () => (this.#etcd.isFull = false)],
     };
-    let draw = drawInteger(random, 0, 100);
+    const total = Object.values(harms).reduce((sum, [weight]) => sum + weight, 0);
+    let draw = drawInteger(random, 0, total);
     Object.values(harms).find(([weight]) => (draw -= weight) < 0)?.[1]();
   }
 
   #start(): ReplicaProcess {
-    const id = (this.#writers += 1);
+    const id = this.#started.length + 1;
     const lineage = this.#lineage;
     const process: ReplicaProcess = new ReplicaProcess({
       writer: writerOf(id),
@@ -119,7 +186,8 @@ class DivergenceRun {
       etcd: this.#etcd,
       faults: this.#faults,
       snapshotEntries: drawInteger(this.#random, 5, 60),
-      trailingEntries: this.#isCorrect ? 0 : 1_000,
+      trailingEntries: this.#trailingEntries,
+      ageMs: this.#pick(AGES_MS),
       checksResults: true,
       run: (state, index) => {
         const variant = Number(drawChance(this.#random, this.#variantRate));
@@ -129,8 +197,10 @@ class DivergenceRun {
         lineage.noteResult(id, Number(state));
         this.figures.acknowledged += 1;
       },
-      read: (state) => {
-        lineage.noteRead(id, Number(state));
+      read: (state, isCompared) => {
+        // While nobody can publish a hash, nothing says which run counts.
+        if (isCompared) lineage.noteRead(id, Number(state));
+        else this.figures.readUnhashed += 1;
         this.figures.read += 1;
       },
       diverged: ({ index }) => {
@@ -144,6 +214,7 @@ class DivergenceRun {
       ended: ({ message }) => demand(false, 'a readable log', () => message),
     });
     this.#processes.push(process);
+    this.#started.push(process);
     return process;
   }
 

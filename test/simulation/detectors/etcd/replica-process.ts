@@ -26,6 +26,8 @@ import { Lane, type VirtualTime } from './virtual-time.ts';
 /** So that a snapshot has several chunks. */
 const CHUNK_BYTES = 24;
 const PORT_DELAY_MS = 2;
+const READ_RETRY_MS = 50;
+export const CONTROLLER_TIMEOUT_MS = 1_000;
 /** Stands for a command that repeats a request id: it changes nothing, and its result comes from earlier entries. */
 const RETRY = 'retry';
 
@@ -43,10 +45,13 @@ export interface ReplicaOptions {
   readonly snapshotEntries: number;
   readonly trailingEntries: number;
   readonly checksResults?: boolean;
+  /** How long the process has run before it connects. */
+  readonly ageMs?: number;
   /** Computes the state after a command. Processes whose `variant` differs there get different hashes. */
   readonly run?: (state: string, index: number) => { readonly state: string; readonly variant: number };
   readonly acknowledged: (text: string, index: number, state: string) => void;
-  readonly read?: (state: string) => void;
+  /** `isCompared`: false if the read was served while etcd refused the hashes of its entries. */
+  readonly read?: (state: string, isCompared: boolean) => void;
   readonly diverged?: (difference: ResultDifference) => void;
   readonly requested?: (txn: Txn) => void;
   readonly ended: (error: ErrorValue) => void;
@@ -58,26 +63,44 @@ export class ReplicaProcess {
   state = '';
   isGone = false;
   isDiverged = false;
+  /** How many snapshots it has loaded that were not newer than its state. */
+  reloads = 0;
   readonly #options: ReplicaOptions;
   readonly #store: NodeStore;
   readonly #client = new SharedLogClient();
   readonly #toStore: Lane;
   readonly #logToHost: Lane;
+  readonly #storeToHost: Lane;
   readonly #timers = new Map<string, () => void>();
   readonly #applied = { appliedIndex: 0, appliedTerm: 0 };
+  /** The reads without a result, by their batch: the last entry for whose hash each has waited. */
+  readonly #reads = new Map<number, number>();
+  /** The last entries whose hashes etcd has taken, and refused. */
+  readonly #hashed = { hashesPublished: 0, hashesRefused: 0 };
+  /** The process's own clock minus the virtual time. */
+  readonly #clockOffsetMs: number;
   #admission: number | null = null;
   #calls = 0;
+  #clockMs = 0;
 
   constructor(options: ReplicaOptions) {
     const { time, writer, trailingEntries, snapshotEntries, checksResults = false } = options;
     const random = (): number => drawFraction(time.random);
     this.#options = options;
+    this.#clockOffsetMs = options.ageMs === undefined ? 0 : options.ageMs - Math.floor(time.now);
     this.#toStore = new Lane(time, () => PORT_DELAY_MS);
     this.#logToHost = new Lane(time, () => PORT_DELAY_MS);
-    const storeToHost = new Lane(time, () => PORT_DELAY_MS);
+    this.#storeToHost = new Lane(time, () => PORT_DELAY_MS);
     this.connection = new Connection({ ...options, deliver: (input) => this.#step(input) });
     this.log = new EtcdLog(
-      { writer, prefix: '/', controllerTimeoutMs: 1_000, trailingEntries, checksResults, startsFromSnapshot: true },
+      {
+        writer,
+        prefix: '/',
+        controllerTimeoutMs: CONTROLLER_TIMEOUT_MS,
+        trailingEntries,
+        checksResults,
+        startsFromSnapshot: true,
+      },
       { random, unixMs: () => Math.floor(time.now) },
     );
     const state = this.#createState();
@@ -100,7 +123,7 @@ export class ReplicaProcess {
       snapshotEntries,
       callTimeoutMs: Infinity,
       pullWindowBytes: PULL_WINDOW_BYTES,
-      postHost: (message) => storeToHost.send(() => this.#receiveInHost(message)),
+      postHost: (message) => this.#storeToHost.send(() => this.#receiveInHost(message)),
       hashes: checksResults ? (store) => new SharedLogHashes(store) : undefined,
       isTracing: false,
     });
@@ -108,6 +131,10 @@ export class ReplicaProcess {
 
   get appliedIndex(): number {
     return this.#applied.appliedIndex;
+  }
+
+  get pendingReads(): number {
+    return this.#reads.size;
   }
 
   write(): void {
@@ -118,15 +145,22 @@ export class ReplicaProcess {
     this.#propose(RETRY);
   }
 
-  /** A linearizable read of the state. */
+  /** A linearizable read of the state. As in the router, a refused one is repeated. */
   read(): void {
     const batch = { id: (this.#calls += 1), requests: [new Uint8Array()] };
-    if (!this.isDiverged) this.#step({ kind: 'host', message: { kind: 'read', batch, toController: false } });
+    if (this.isDiverged) return;
+    this.#reads.set(batch.id, 0);
+    this.#step({ kind: 'host', message: { kind: 'read', batch, toController: false } });
   }
 
   /** Until then, the store's thread is busy with a slow query. */
   stallStore(untilMs: number): void {
     this.#toStore.stallUntil(untilMs);
+  }
+
+  /** Until then, the host gets nothing from one of its two ports, so that the other overtakes it. */
+  stallPort(port: 'log' | 'store', untilMs: number): void {
+    (port === 'log' ? this.#logToHost : this.#storeToHost).stallUntil(untilMs);
   }
 
   takeSnapshot(): void {
@@ -166,7 +200,13 @@ export class ReplicaProcess {
       this.isDiverged = message.difference !== null;
       if (message.difference !== null) this.#options.diverged?.(message.difference);
     }
+    if (message.kind === 'hashesPublished' || message.kind === 'hashesRefused')
+      this.#hashed[message.kind] = message.index;
+    if (message.kind === 'hashesDropped') this.#hashed.hashesRefused = 0;
+    if (message.kind === 'uncomparedReads' && 'batch' in message.results)
+      this.#reads.set(message.results.batch, message.index);
     if (message.kind === 'readAnswers') this.#pendingCalls.readsAnswered(message);
+    else if (message.kind === 'readsRefused') this.#pendingCalls.readsRefused(message.batches);
     else this.#client.received(message as never, this.#pendingCalls);
   }
 
@@ -180,8 +220,17 @@ export class ReplicaProcess {
       },
       refused: () => undefined,
     },
-    readsAnswered: (results) => 'values' in results && this.#options.read?.(String(results.values[0])),
-    readsRefused: () => undefined,
+    readsAnswered: (results) => {
+      if (!('values' in results)) return;
+      const awaited = this.#reads.get(results.batch) ?? 0;
+      const { hashesPublished, hashesRefused } = this.#hashed;
+      this.#reads.delete(results.batch);
+      this.#options.read?.(String(results.values[0]), awaited <= hashesPublished || awaited > hashesRefused);
+    },
+    readsRefused: (batches) => {
+      for (const batch of batches)
+        this.#options.time.after(READ_RETRY_MS, () => this.#reads.delete(batch) && this.read());
+    },
   };
 
   #applyEntry(text: string, index: number): Result[] {
@@ -209,6 +258,7 @@ export class ReplicaProcess {
         return { description, serialize: () => [content] };
       },
       restore: (bytes: Uint8Array, { index, term }: { index: number; term: number }) => {
+        if (index <= applied.appliedIndex) this.reloads += 1;
         this.state = Buffer.from(bytes).toString().trimEnd();
         Object.assign(applied, { appliedIndex: index, appliedTerm: term });
         return true;
@@ -236,10 +286,13 @@ export class ReplicaProcess {
     if (atMs < Infinity) this.#options.time.at(atMs, () => !this.isGone && this.#timers.get(name) === fire && fire());
   }
 
-  #step(input: EtcdLogInput): void {
+  #step(input: EtcdLogInput, dueAtMs = 0): void {
     if (this.isGone) return;
-    for (const effect of this.log.step(input, this.#options.time.now)) this.#perform(effect);
-    this.#setTimer('wake', this.log.nextWakeUp(), () => this.#step({ kind: 'wake' }));
+    // A timer must not fire before its time because of a rounding error.
+    this.#clockMs = Math.max(this.#clockMs, this.#options.time.now + this.#clockOffsetMs, dueAtMs);
+    for (const effect of this.log.step(input, this.#clockMs)) this.#perform(effect);
+    const wakeUpAtMs = this.log.nextWakeUp();
+    this.#setTimer('wake', wakeUpAtMs - this.#clockOffsetMs, () => this.#step({ kind: 'wake' }, wakeUpAtMs));
   }
 
   #perform(effect: EtcdLogEffect): void {
