@@ -1,7 +1,7 @@
 /** The host's side of `watchLinks()`: the memory that links and nodes write, and an iterable for each watcher. */
 import { processNow, setTimeout } from '../base/time/real-time.ts';
 import type { LinkItem } from '../consensus/transport/link-items.ts';
-import { LinkReader } from '../consensus/transport/link-reader.ts';
+import { INCLUDE_FAULTS, LinkReader } from '../consensus/transport/link-reader.ts';
 import { createLinkMemory, LinkRecorder } from '../consensus/transport/link-recorder.ts';
 
 const POLL_INTERVAL_MS = 20;
@@ -33,7 +33,7 @@ export class LinkWatches {
       },
       [Symbol.asyncIterator]: () => iterator,
     };
-    return iterator;
+    return Object.assign(iterator, { [INCLUDE_FAULTS]: () => (reader.withFaults = true) });
   }
 
   close(): void {
@@ -46,7 +46,7 @@ async function* listItems(reader: LinkReader): AsyncGenerator<LinkItem, void> {
   let lastTurnAt = processNow();
   for (;;) {
     const item = reader.next(processNow());
-    if (item !== null) yield item;
+    if (item !== null) yield item as LinkItem;
     else if (reader.isClosed) return;
     if (item !== null && processNow() < lastTurnAt + POLL_INTERVAL_MS) continue;
     await new Promise((resolve) => setTimeout(resolve, item === null ? POLL_INTERVAL_MS : 0));

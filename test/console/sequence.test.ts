@@ -1,8 +1,9 @@
 /** How the items of `watchLinks()` become the rows of the sequence diagram. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { labelOf } from '../../src/console/state/sequence-text.ts';
-import { Sequence, withoutPreVotes } from '../../src/console/state/sequence.ts';
+import { detailsOf, labelOf } from '../../src/console/state/sequence-text.ts';
+import { Sequence, withoutPreVotes, type MessageRow } from '../../src/console/state/sequence.ts';
+import type { RecordedItem } from '../../src/consensus/transport/link-items.ts';
 import type { LinkItem } from '../../src/index.ts';
 
 const test = suite('page: the rows of the sequence diagram');
@@ -17,7 +18,7 @@ const response = (from: number, index: number, success = true) =>
   message(from, 1, { kind: 'appendResponse', success, index });
 const LEADS: LinkItem = { at: 0, kind: 'role', node: 1, role: 'leader', term: 2 };
 
-function rowsOf(...items: LinkItem[]): string[] {
+function rowsOf(...items: RecordedItem[]): string[] {
   const sequence = new Sequence();
   for (const item of items) sequence.add(item);
   return sequence.rows.map((row) => ('count' in row ? `${row.from.join()}→${row.to.join()} ` : '') + labelOf(row));
@@ -58,6 +59,45 @@ test('a refused append and one that repairs a log get their own rows', () => {
     '1→3 appendEntries, term 2: 1 entry after index 4 of term 2',
     'node 3 discards its entries from index 5',
     '3→1 appendResponse, term 2: matches up to 5',
+  ]);
+});
+
+test('one response acknowledges several appends, also in a row above a mark, below which it stays', () => {
+  assert.equal(rowsOf(append(2, 1), append(2, 2), append(2, 3), response(2, 3), LEADS, response(2, 4)), [
+    '1→2 appendEntries, term 2: 3 sent, 3 acknowledged',
+    'node 1 is leader in term 2',
+    '2→1 appendResponse, term 2: matches up to 4',
+  ]);
+});
+
+test('no message moves above a mark, a loss between its nodes, or a snapshot', () => {
+  const snapshot = message(1, 2, { kind: 'installSnapshot' });
+  for (const between of [append(2, 1, true), snapshot, { at: 0, kind: 'paused', node: 3 } as const])
+    assert.is(rowsOf(append(2, 0), between, append(2, 1)).length, 3);
+  assert.is(rowsOf(append(2, 0, true), append(2, 0), append(2, 1, true)).length, 3);
+  assert.is(rowsOf(vote(2), { at: 0, kind: 'role', node: 3, role: 'stopped' }, vote(4)).length, 3);
+});
+
+test('an append that leaves its row keeps its place in time, and takes its fields along', () => {
+  const sequence = new Sequence();
+  const items = [append(3, 6), append(2, 7), response(2, 8), LEADS, response(3, 6, false)];
+  for (const [at, item] of items.entries()) sequence.add({ ...item, at });
+  assert.equal(sequence.rows.map(labelOf).slice(0, 3), [
+    'appendEntries, term 2: 1 entry after index 6 of term 2',
+    'appendEntries, term 2: 1 sent, 1 acknowledged',
+    'node 1 is leader in term 2',
+  ]);
+  assert.match(detailsOf(sequence.rows[1] as MessageRow), /^1 → 2 .*previousIndex 7/);
+});
+
+test('the links of a partition share a mark, and a follower of a later term gets a new one', () => {
+  const cut = (peer: number) => ({ at: 0, kind: 'cut', node: 1, peer, isOneWay: false }) as const;
+  const follows = { at: 0, kind: 'role', node: 2, role: 'follower', term: 1 } as const;
+  assert.equal(rowsOf(cut(2), cut(3), follows, response(2, 1), response(2, 2)), [
+    '2 links are cut: 1–2, 1–3',
+    'node 2 is follower in term 1',
+    'node 2 is follower in term 2',
+    '2→1 appendResponse, term 2: 2 times',
   ]);
 });
 

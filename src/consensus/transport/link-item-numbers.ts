@@ -1,9 +1,9 @@
 /** The items of `watchLinks()` as a few numbers each, which is how threads share them. */
 import { must } from '../../base/errors/assert.ts';
 import type { RaftMessage } from '../raft/messages.ts';
-import type { LinkItem, RoleChange, SkippedItems } from './link-items.ts';
+import type { FaultItem, RecordedItem, RoleChange, SkippedItems } from './link-items.ts';
 
-export type RecordedKind = Exclude<LinkItem['kind'], 'skipped'>;
+export type RecordedKind = Exclude<RecordedItem['kind'], 'skipped'>;
 export type Fields = Readonly<Record<string, unknown>>;
 
 type EncodingOf<Value> = Value extends number
@@ -15,13 +15,14 @@ type EncodingOf<Value> = Value extends number
       : never;
 /** Every field of every kind of item, even an optional one, so that the compiler finds one that is forgotten. */
 type Encodings = {
-  readonly [Item in Exclude<LinkItem, SkippedItems> as Item['kind']]: {
+  readonly [Item in Exclude<RecordedItem, SkippedItems> as Item['kind']]: {
     readonly [Name in Exclude<keyof Item, 'at' | 'kind'>]: EncodingOf<Item[Name]>;
   };
 };
 
 const MESSAGE = { from: 'number', to: 'number', dropped: 'flag', term: 'number' } as const;
 const VOTE_REQUEST = { ...MESSAGE, lastLogIndex: 'number', lastLogTerm: 'number', leadershipTransfer: 'flag' } as const;
+const LINK_FAULT = { node: 'number', peer: 'number', isOneWay: 'flag' } as const;
 const FIELDS: Encodings = {
   requestPreVote: VOTE_REQUEST,
   requestVote: VOTE_REQUEST,
@@ -44,6 +45,10 @@ const FIELDS: Encodings = {
   readIndexResponse: { ...MESSAGE, id: 'number', index: 'number' },
   role: { node: 'number', role: 'role', term: 'number' },
   discard: { node: 'number', fromIndex: 'number' },
+  paused: { node: 'number' },
+  resumed: { node: 'number' },
+  cut: LINK_FAULT,
+  healed: LINK_FAULT,
 };
 const KINDS = Object.keys(FIELDS) as RecordedKind[];
 const ROLES: readonly RoleChange['role'][] = ['leader', 'follower', 'preCandidate', 'candidate', 'learner', 'stopped'];
@@ -51,8 +56,12 @@ const ROLES: readonly RoleChange['role'][] = ['leader', 'follower', 'preCandidat
 /** The time, the kind, and the fields. */
 export const NUMBERS_PER_ITEM = 2 + Math.max(...Object.values(FIELDS).map((fields) => Object.keys(fields).length));
 
-export function isHeartbeat(kind: LinkItem['kind']): boolean {
+export function isHeartbeat(kind: RecordedItem['kind']): boolean {
   return kind === 'heartbeat' || kind === 'heartbeatResponse';
+}
+
+export function isFault(item: RecordedItem): item is FaultItem {
+  return ['paused', 'resumed', 'cut', 'healed'].includes(item.kind);
 }
 
 export function fieldsOf(message: RaftMessage, dropped: boolean): Fields {
@@ -69,7 +78,7 @@ export function toNumbers(at: number, kind: RecordedKind, fields: Fields): numbe
   return [at, KINDS.indexOf(kind), ...Object.keys(FIELDS[kind]).map(numberOf)];
 }
 
-export function fromNumbers([at, kindNumber = 0, ...numbers]: Iterable<number>): LinkItem {
+export function fromNumbers([at, kindNumber = 0, ...numbers]: Iterable<number>): RecordedItem {
   const kind = must(KINDS[kindNumber], 'a kind of item');
   const item: Record<string, unknown> = { at, kind };
   for (const [position, [name, encoding]] of Object.entries(FIELDS[kind]).entries()) {
@@ -77,5 +86,5 @@ export function fromNumbers([at, kindNumber = 0, ...numbers]: Iterable<number>):
     if (encoding === 'role') item[name] = ROLES[number];
     else if (!Number.isNaN(number)) item[name] = encoding === 'flag' ? number === 1 : number;
   }
-  return item as unknown as LinkItem;
+  return item as unknown as RecordedItem;
 }

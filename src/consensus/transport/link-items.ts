@@ -43,3 +43,16 @@ export interface SkippedItems extends Timed {
 }
 
 export type LinkItem = LinkMessage | RoleChange | LogDiscard | SkippedItems;
+
+/** A fault that begins or ends. Only the service's stream has these, since `watchLinks()` has promised its kinds. */
+export type FaultItem =
+  | (Timed & { readonly kind: 'paused' | 'resumed'; readonly node: number })
+  /** `isOneWay`: only the direction from `node` to `peer`. */
+  | (Timed & {
+      readonly kind: 'cut' | 'healed';
+      readonly node: number;
+      readonly peer: number;
+      readonly isOneWay: boolean;
+    });
+
+export type RecordedItem = LinkItem | FaultItem;

@@ -1,12 +1,16 @@
 /** One watcher's place among the items of a `LinkRecorder`. It keeps no item, so a slow watcher needs no memory. */
-import { isHeartbeat } from './link-item-numbers.ts';
-import type { LinkItem } from './link-items.ts';
+import { isFault, isHeartbeat } from './link-item-numbers.ts';
+import type { LinkItem, RecordedItem } from './link-items.ts';
 import { KEPT_ITEMS, type LinkRecorder } from './link-recorder.ts';
 
 /** An item that stays incomplete for this long belongs to a thread that has ended. */
 const INCOMPLETE_MS = 500;
 
+/** The key of a method of the iterable of `watchLinks()`, after which it yields the faults too. */
+export const INCLUDE_FAULTS = Symbol.for('conclave.includeFaults');
+
 export class LinkReader {
+  withFaults = false;
   readonly #recorder: LinkRecorder;
   readonly #withHeartbeats: boolean;
   #position: number;
@@ -35,7 +39,7 @@ export class LinkReader {
   }
 
   /** Null if there is no further item now. */
-  next(unixMs: number): LinkItem | null {
+  next(unixMs: number): RecordedItem | null {
     for (;;) {
       const end = this.#recorder.end;
       const unread = ((this.#end ?? end) - this.#position) | 0;
@@ -48,7 +52,8 @@ export class LinkReader {
       this.#advance(1);
       // Two threads may read the clock in another order than they take their positions.
       this.#lastAt = Math.max(this.#lastAt, item.at);
-      if (this.#withHeartbeats || !isHeartbeat(item.kind)) return { ...item, at: this.#lastAt };
+      if (isFault(item) ? this.withFaults : this.#withHeartbeats || !isHeartbeat(item.kind))
+        return { ...item, at: this.#lastAt };
     }
   }
 

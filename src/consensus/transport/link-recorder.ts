@@ -12,7 +12,7 @@ import {
   type Fields,
   type RecordedKind,
 } from './link-item-numbers.ts';
-import type { LinkItem, RoleChange } from './link-items.ts';
+import type { FaultItem, RecordedItem, RoleChange } from './link-items.ts';
 
 /** A power of two, since the positions of items wrap around as 32-bit integers. */
 export const KEPT_ITEMS = 2 ** 14;
@@ -62,8 +62,12 @@ export class LinkRecorder {
     if (this.#isWatched('discard')) this.#write('discard', { node, fromIndex });
   }
 
+  fault(kind: FaultItem['kind'], node: number, link?: { readonly peer: number; readonly isOneWay: boolean }): void {
+    if (this.#isWatched(kind)) this.#write(kind, { node, ...link });
+  }
+
   /** Null unless the item at this position is complete, and was not overwritten. */
-  read(position: number): LinkItem | null {
+  read(position: number): RecordedItem | null {
     const slot = position & (KEPT_ITEMS - 1);
     if (Atomics.load(this.#written, slot) !== ((position + 1) | 0)) return null;
     const numbers = this.#numbers.slice(slot * NUMBERS_PER_ITEM, (slot + 1) * NUMBERS_PER_ITEM);

@@ -1,11 +1,11 @@
 /** The words on the rows of the sequence diagram. */
-import { describeFields, describeLinkItem } from '../../consensus/transport/link-item-text.ts';
+import { describeFields, describeLinkItem, linkNameOf } from '../../consensus/transport/link-item-text.ts';
 import type { LinkMessage } from '../../consensus/transport/link-items.ts';
 import type { MessageRow, Row } from './sequence.ts';
 
 /** What is written above the arrow. */
 export function labelOf(row: Row): string {
-  if (!('count' in row)) return row.item.kind === 'gap' ? 'not watched for a while' : describeLinkItem(row.item);
+  if (!('count' in row)) return labelOfMark(row);
   const { item, count, accepted, isFolded } = row;
   const name = `${item.kind}, term ${item.term}`;
   if (item.dropped) return `${name}: ${count > 1 ? `${count} ` : ''}dropped`;
@@ -13,9 +13,15 @@ export function labelOf(row: Row): string {
   return `${name}${isFolded && count > 1 ? `: ${count} times` : outcomeOf(item)}`;
 }
 
+function labelOfMark({ item, more }: Exclude<Row, MessageRow>): string {
+  if (item.kind === 'gap') return 'not watched for a while';
+  if (more === undefined || !('peer' in item)) return describeLinkItem(item);
+  return `${1 + more.length} links are ${item.kind}: ${[item, ...more].map(linkNameOf).join(', ')}`;
+}
+
 export function detailsOf({ item, from, to, count, isFolded }: MessageRow): string {
-  const latest = isFolded && count > 1 ? ` The latest of ${count} messages:` : '';
-  return `${from.join(', ')} → ${to.join(', ')} ${item.kind}${item.dropped ? ', dropped' : ''}.${latest} ${describeFields(item)}`;
+  const first = isFolded && count > 1 ? ` The first of ${count} messages:` : '';
+  return `${from.join(', ')} → ${to.join(', ')} ${item.kind}${item.dropped ? ', dropped' : ''}.${first} ${describeFields(item)}`;
 }
 
 function outcomeOf(message: LinkMessage): string {

@@ -6,7 +6,7 @@ import { packPayloads } from '../../../src/consensus/raft/entries.ts';
 import type { RaftMessage } from '../../../src/consensus/raft/messages.ts';
 import { createDirection, discardQueue, enqueue } from '../../../src/consensus/transport/direction.ts';
 import { describeLinkItem } from '../../../src/consensus/transport/link-item-text.ts';
-import type { LinkItem } from '../../../src/consensus/transport/link-items.ts';
+import type { RecordedItem } from '../../../src/consensus/transport/link-items.ts';
 import { LinkReader } from '../../../src/consensus/transport/link-reader.ts';
 import { createLinkMemory, KEPT_ITEMS, LinkRecorder } from '../../../src/consensus/transport/link-recorder.ts';
 
@@ -21,8 +21,8 @@ function start(times: number[] = []) {
   return { recorder: new LinkRecorder(memory, () => times.shift() ?? 1), header: new Int32Array(memory) };
 }
 
-function readAll(reader: LinkReader, unixMs = 0): LinkItem[] {
-  const items: LinkItem[] = [];
+function readAll(reader: LinkReader, unixMs = 0): RecordedItem[] {
+  const items: RecordedItem[] = [];
   for (let item = reader.next(unixMs); item !== null; item = reader.next(unixMs)) items.push(item);
   return items;
 }

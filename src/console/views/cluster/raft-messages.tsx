@@ -1,25 +1,32 @@
 /** The messages of Raft as a sequence diagram, with a lane for each node. */
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import type { DashboardNode, DashboardState } from '../../../service/live/dashboard-state.ts';
+import { useKeptState } from '../../components/kept-state.ts';
 import { Panel } from '../../components/panel.tsx';
 import { Rows } from '../../components/rows.tsx';
-import { clock } from '../../state/numbers.ts';
+import { clock, plural } from '../../state/numbers.ts';
 import { detailsOf, labelOf } from '../../state/sequence-text.ts';
-import { hubOf, withoutPreVotes, type MessageRow, type Row } from '../../state/sequence.ts';
+import { hubOf, nodesIn, withoutPreVotes, type MessageRow, type Row } from '../../state/sequence.ts';
 import { SHAPES } from '../../state/traffic.ts';
-import { useSequence } from './raft-stream.ts';
+import { followPath, useSequence } from './raft-stream.ts';
 
 const ROW_HEIGHT = 28;
 const ROWS_IN_VIEW = 16;
+/** The states that a lane names. */
+const ABSENT = ['paused', 'stopped', 'removed'];
 
-/** Where a node's lane lies, in percent of the width. Undefined for a node that was removed. */
-type LaneOf = (id: number) => number | undefined;
+/** Where a node's lane lies, in percent of the width. */
+type LaneOf = (id: number) => number;
 
 export function RaftMessages({ dashboard }: { readonly dashboard: DashboardState }): JSX.Element {
-  const [isShown, setShown] = useState(dashboard.brokers.length === 0);
+  const [isShown, setShown] = useKeptState('diagram', dashboard.brokers.length === 0);
+  const onToggle = (): void => {
+    if (isShown) followPath(null);
+    setShown(!isShown);
+  };
   const toggle = (
-    <button type="button" class="quiet" aria-expanded={isShown} onClick={() => setShown(!isShown)}>
+    <button type="button" class="quiet" aria-expanded={isShown} onClick={onToggle}>
       {isShown ? 'Hide messages' : 'Show messages'}
     </button>
   );
@@ -31,18 +38,28 @@ export function RaftMessages({ dashboard }: { readonly dashboard: DashboardState
 }
 
 function Diagram({ nodes }: { readonly nodes: readonly DashboardNode[] }): JSX.Element {
-  const [withHeartbeats, setHeartbeats] = useState(false);
-  const [withPreVotes, setPreVotes] = useState(false);
+  const [withHeartbeats, setHeartbeats] = useKeptState('heartbeats', false);
+  const [withPreVotes, setPreVotes] = useKeptState('pre-votes', false);
   const live = useSequence(withHeartbeats);
   const [paused, setPaused] = useState<readonly Row[] | null>(null);
   const [selected, setSelected] = useState<number | null>(null);
   const [isAtEnd, setAtEnd] = useState(true);
+  const [rowsAbove, setRowsAbove] = useState(0);
+  const body = useRef<HTMLDivElement>(null);
   const rows = withPreVotes ? (paused ?? live) : withoutPreVotes(paused ?? live);
-  const lanes = new Map(nodes.map(({ id }, position) => [id, (100 * (position + 0.5)) / nodes.length]));
-  const laneOf: LaneOf = (id) => lanes.get(id);
+  const ids = [...new Set([...nodes.map(({ id }) => id), ...nodesIn(rows)])].sort((one, other) => one - other);
+  const lanes = ids.map((id) => ({ id, state: stateOf(nodes.find((node) => node.id === id)) }));
+  const laneOf: LaneOf = (id) => (100 * (ids.indexOf(id) + 0.5)) / ids.length;
   const details = rows.find((row): row is MessageRow => row.number === selected && 'count' in row);
-  const noteScroll = ({ currentTarget: { scrollTop, scrollHeight, clientHeight } }: { currentTarget: Element }): void =>
+  const noteScroll = ({
+    currentTarget: { scrollTop, scrollHeight, clientHeight },
+  }: {
+    currentTarget: Element;
+  }): void => {
     setAtEnd(scrollTop + clientHeight >= scrollHeight - ROW_HEIGHT);
+    setRowsAbove(Math.ceil(scrollTop / ROW_HEIGHT));
+  };
+  const showEarlier = (): void => body.current?.lastElementChild?.scrollBy(0, (1 - ROWS_IN_VIEW) * ROW_HEIGHT);
   return (
     <div class="sequence">
       <div class="sequence-controls">
@@ -56,16 +73,13 @@ function Diagram({ nodes }: { readonly nodes: readonly DashboardNode[] }): JSX.E
           <input type="checkbox" checked={withHeartbeats} onChange={() => setHeartbeats(!withHeartbeats)} /> Heartbeats
         </label>
       </div>
-      <ol class="sequence-heads" aria-label="Lanes">
-        {nodes.map(({ id, role }) => (
-          <li key={id} class={role} aria-label={`Lane of node ${id}, ${role}`}>
-            {role === 'stopped' ? `${id} ✕` : id}
-          </li>
-        ))}
-      </ol>
-      <div class="sequence-body" style={{ height: `${ROWS_IN_VIEW * ROW_HEIGHT}px` }}>
-        {nodes.map(({ id, role }) => (
-          <span key={id} class={`lifeline ${role}`} style={{ left: `${laneOf(id)}%` }} />
+      <LaneHeads lanes={lanes} />
+      <button type="button" class="link sequence-earlier" disabled={rowsAbove === 0} onClick={showEarlier}>
+        ↑ {plural(rowsAbove, 'earlier row')}
+      </button>
+      <div ref={body} class="sequence-body" style={{ height: `${ROWS_IN_VIEW * ROW_HEIGHT}px` }}>
+        {lanes.map(({ id, state }) => (
+          <span key={id} class={`lifeline ${state}`} style={{ left: `${laneOf(id)}%` }} />
         ))}
         {rows.length === 0 && <p class="note">No messages yet. Kill the leader, or write something.</p>}
         <Rows
@@ -87,13 +101,37 @@ function Diagram({ nodes }: { readonly nodes: readonly DashboardNode[] }): JSX.E
           }
         />
       </div>
-      <p class="note sequence-details" role="status" aria-label="Fields of the selected message">
-        {details === undefined
-          ? 'Select an arrow for its fields.'
-          : `${clock(details.item.at, { fractionalSecondDigits: 3 })} ${detailsOf(details)}`}
-      </p>
+      <Details row={details} />
     </div>
   );
+}
+
+function Details({ row }: { readonly row: MessageRow | undefined }): JSX.Element {
+  return (
+    <p class="note sequence-details" role="status" aria-label="Fields of the selected message">
+      {row === undefined
+        ? 'Select an arrow for its fields.'
+        : `${clock(row.item.at, { fractionalSecondDigits: 3 })} ${detailsOf(row)}`}
+    </p>
+  );
+}
+
+function LaneHeads({ lanes }: { readonly lanes: readonly { id: number; state: string }[] }): JSX.Element {
+  return (
+    <ol class="sequence-heads" aria-label="Lanes">
+      {lanes.map(({ id, state }) => (
+        <li key={id} class={state} aria-label={`Lane of node ${id}, ${state}`}>
+          {id}
+          <small>{ABSENT.includes(state) && state}</small>
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+function stateOf(node: DashboardNode | undefined): string {
+  if (node === undefined) return 'removed';
+  return node.paused && node.role !== 'stopped' ? 'paused' : node.role;
 }
 
 interface ArrowProps {
@@ -105,9 +143,8 @@ interface ArrowProps {
 
 function Arrow({ row, laneOf, isSelected, onSelect }: ArrowProps): JSX.Element {
   const { item, from, to } = row;
-  const hub = laneOf(hubOf(item)) ?? 0;
-  const lanesOf = (ids: readonly number[]): number[] => ids.flatMap((id) => laneOf(id) ?? []);
-  const pairs = lanesOf(from).flatMap((start) => lanesOf(to).map((end) => [start, end] as const));
+  const hub = laneOf(hubOf(item));
+  const pairs = from.map(laneOf).flatMap((start) => to.map(laneOf).map((end) => [start, end] as const));
   const left = Math.min(hub, ...pairs.flat());
   const right = Math.max(hub, ...pairs.flat());
   return (
@@ -119,7 +156,7 @@ function Arrow({ row, laneOf, isSelected, onSelect }: ArrowProps): JSX.Element {
       onClick={() => onSelect(row.number)}
     >
       <span class="shaft" style={{ left: `${left}%`, width: `${right - left}%` }} />
-      {lanesOf(from).map((start) => (
+      {from.map(laneOf).map((start) => (
         <span key={start} class="tail" style={{ left: `${start}%` }} />
       ))}
       {pairs.map(([start, end]) => (
@@ -132,10 +169,10 @@ function Arrow({ row, laneOf, isSelected, onSelect }: ArrowProps): JSX.Element {
 
 function Mark({ row, laneOf }: { readonly row: Exclude<Row, MessageRow>; readonly laneOf: LaneOf }): JSX.Element {
   const { item } = row;
-  const lane = 'node' in item ? laneOf(item.node) : undefined;
+  const lane = 'node' in item && !('peer' in item) ? laneOf(item.node) : 50;
   return (
     <div class={`sequence-row mark ${item.kind === 'role' ? item.role : item.kind}`}>
-      <Label at={lane ?? 50} text={labelOf(row)} />
+      <Label at={lane} text={labelOf(row)} />
     </div>
   );
 }
@@ -143,7 +180,7 @@ function Mark({ row, laneOf }: { readonly row: Exclude<Row, MessageRow>; readonl
 /** It is shifted by the same share of its own width, so it covers that place and never leaves the row. */
 function Label({ at, text }: { readonly at: number; readonly text: string }): JSX.Element {
   return (
-    <span class="label" style={{ left: `${at}%`, transform: `translateX(-${at}%)` }}>
+    <span class="label" title={text} style={{ left: `${at}%`, transform: `translateX(-${at}%)` }}>
       {text}
     </span>
   );
