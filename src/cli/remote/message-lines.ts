@@ -74,7 +74,7 @@ function createLineReader(form: LineForm, warn: (text: string) => void): (line: 
   };
   return (line) => {
     number += 1;
-    const own = form.readsJson ? readJson(line, number) : readDelimited(line);
+    const own = form.readsJson ? readJson(line, number, form) : readDelimited(line);
     if (own === null) return [];
     const hasOwnKey = (own['key'] ?? own['keyBase64'] ?? null) !== null;
     const key = hasOwnKey ? own['key'] : form.key;
@@ -146,13 +146,13 @@ function notUtf8(number: number): Error {
 }
 
 /** Null if the line is blank. */
-function readJson(line: Buffer, number: number): Posted | null {
+function readJson(line: Buffer, number: number, { keySubject }: LineForm): Posted | null {
   if (!isUtf8(line)) throw notUtf8(number);
   const text = new TextDecoder().decode(line).trim();
   if (text === '') return null;
   try {
     if (text.startsWith('{')) {
-      const { topic: _topic, ...message } = parseMessages(text) as Posted;
+      const { topic: _topic, ...message } = parseMessages(text, keySubject !== undefined) as Posted;
       return message;
     }
   } catch {

@@ -1,6 +1,6 @@
 /** Messages as the service returns them. Long ones are truncated, which bounds the size of a response. */
 import { isUtf8 } from 'node:buffer';
-import { decodedJson } from '../../base/text/exact-json.ts';
+import { shownJson } from '../../base/text/exact-json.ts';
 import type { TopicMessage, UsedSchema } from '../../index.ts';
 
 export interface ServedDecoded {
@@ -48,17 +48,21 @@ type Found = TopicMessage<Uint8Array | null> & { readonly decodings?: Decodings 
 export function withJson(message: TopicMessage<unknown>): Found {
   const { value, rawValue = null, schema, keySchema, decodedKey, undecodable, undecodableKey } = message;
   const isPlain = rawValue !== null && rawValue[0] !== 0 && isUtf8(rawValue);
-  const served = ({ id, type, messageType }: UsedSchema, data: unknown): ServedDecoded => {
+  const served = (
+    { id, type, messageType }: UsedSchema,
+    data: unknown,
+    stored: string | Uint8Array | null,
+  ): ServedDecoded => {
     return {
       schemaId: id,
       schemaType: type,
       ...(messageType !== undefined && { messageType }),
-      json: decodedJson(data),
+      json: shownJson({ type }, data, stored),
     };
   };
   const decodings = {
-    ...(schema && { decoded: served(schema, value) }),
-    ...(keySchema && { decodedKey: served(keySchema, decodedKey) }),
+    ...(schema && { decoded: served(schema, value, rawValue) }),
+    ...(keySchema && { decodedKey: served(keySchema, decodedKey, message.rawKey ?? message.key) }),
     ...(undecodable !== undefined && !isPlain && { undecodable }),
     ...(undecodableKey !== undefined && { undecodableKey }),
   };

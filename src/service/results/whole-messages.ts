@@ -1,5 +1,5 @@
 /** Messages in the form in which launchers read them: never cut, and with the bytes of every part beside its text. */
-import { decodedJson } from '../../base/text/exact-json.ts';
+import { shownJson } from '../../base/text/exact-json.ts';
 import type { TopicMessage } from '../../index.ts';
 
 /** The raw fields are in Base64. */
@@ -23,14 +23,14 @@ export function wholeMessage(message: TopicMessage<unknown>): WholeMessage {
     offset,
     timestamp,
     key,
-    value: schema === undefined ? bytes && Buffer.from(bytes).toString() : decodedJson(message.value),
+    value: schema === undefined ? bytes && Buffer.from(bytes).toString() : shownJson(schema, message.value, bytes),
     headers: Object.fromEntries(headers.map(([name, texts]) => [name, [texts].flat().at(-1) ?? ''])),
     rawKey: base64Of(message.rawKey ?? key),
     rawValue: base64Of(bytes),
     rawHeaders: Object.fromEntries(
       headers.map(([name, texts]) => [name, [raw.has(name) ? raw.get(name) : texts].flat().map(base64Of)]),
     ),
-    ...(keySchema && { decodedKey: decodedJson(message.decodedKey) }),
+    ...(keySchema && { decodedKey: shownJson(keySchema, message.decodedKey, message.rawKey ?? key) }),
     ...(undecodable !== undefined && { undecodable }),
   };
 }

@@ -1,7 +1,8 @@
 /** The routes that read and write the messages of a topic. */
 import { isUtf8 } from 'node:buffer';
-import { parseExactJson } from '../../base/text/exact-json.ts';
+import { asJsonText } from '../../base/text/exact-json.ts';
 import type { MessagePage, NewMessage, PageOptions, TopicHandle } from '../../index.ts';
+import { parseJson } from '../../base/input/json.ts';
 import { isObject } from '../../base/input/objects.ts';
 import { longWaitOf, readFlag, readInteger, waitOf } from '../requests/body.ts';
 import { withBrokers } from '../results/brokers.ts';
@@ -123,11 +124,10 @@ function readPosted(given: unknown, { subject, keySubject }: Readonly<Record<str
 /** Text that is not JSON is taken as a string. */
 function readData(field: unknown): unknown {
   const text = Buffer.isBuffer(field) && isUtf8(field) ? field.toString() : field;
-  try {
-    return typeof text === 'string' ? parseExactJson(text) : text;
-  } catch {
-    return text;
-  }
+  if (typeof text !== 'string') return text;
+  const value = parseJson(text);
+  if (value === undefined) return text;
+  return value === null ? null : asJsonText(text);
 }
 
 /** Decodes the Base64 fields. */

@@ -32,7 +32,16 @@ export function withFilters(
 
 function containsText(wanted: string): Matcher {
   const text = wanted.toLowerCase();
-  return (field) => field !== null && stringOf(field).toLowerCase().includes(text);
+  const has = (form: string): boolean => form.toLowerCase().includes(text);
+  return (field) => {
+    const stored = field === null ? '' : stringOf(field);
+    return has(stored) || (stored.includes('\\') && has(withoutJsonEscapes(stored)));
+  };
+}
+
+/** Python writes `M\u00fcller` for Müller, and PHP `\/` for a slash. */
+function withoutJsonEscapes(text: string): string {
+  return text.replace(/\\(?:u[\da-fA-F]{4}|["\\/bfnrt])/g, (escape) => JSON.parse(`"${escape}"`) as string);
 }
 
 function containsShown(wanted: string): Matcher {

@@ -4,7 +4,7 @@
  */
 import { types } from 'node:util';
 import { ClusterError, invalid } from '../../../base/errors/errors.ts';
-import { writeJson } from '../../../base/text/exact-json.ts';
+import { jsonTextOf, writeJson } from '../../../base/text/exact-json.ts';
 import type { SentMessage } from '../../../kafka/client/sending.ts';
 import { unknownName } from '../../../base/input/known-names.ts';
 import { isPlainObject } from '../../../base/input/objects.ts';
@@ -61,10 +61,11 @@ function readPlainMessage(
   if (given.value === undefined) throw invalid('A message must have a value, which may be null.');
   const rest = { ...given, ...(encoded.key && { key: null }), ...(encoded.value && { value: null }) };
   const plain = { key: encoded.key && (given.decodedKey ?? given.key), value: encoded.value && given.value };
-  return { ...readNewMessage(rest), plain: copyOf(plain) };
+  return { ...readNewMessage(rest), plain: { key: copyOf(plain.key), value: copyOf(plain.value) } };
 }
 
 function copyOf<Value>(value: Value): Value {
+  if (jsonTextOf(value) !== undefined) return value;
   try {
     return structuredClone(value);
   } catch (error) {

@@ -10,6 +10,8 @@ export type Fields = Map<string, Json>;
 
 /** A number as it was written. */
 export class Numeral {
+  /** So that no encoder takes it for a record. */
+  readonly [Symbol.toStringTag] = 'Numeral';
   readonly text: string;
   readonly value: number;
   /** Whether the number has neither a decimal point nor an exponent. */

@@ -21,6 +21,11 @@ export function isDecimal(type: AvroType): boolean {
   return 'size' in type ? precision.value <= Math.log10(2) * (8 * type.size - 1) : type.typeName === 'bytes';
 }
 
+/** The digits in all. A type that is no valid decimal has no limit. */
+export function precisionOf(type: AvroType): number {
+  return isDecimal(type) ? (type.properties.get('precision') as Numeral).value : Infinity;
+}
+
 export function decimalText(bytes: Buffer, scale: number): string | null {
   if (bytes.length === 0 || bytes.length > MAX_BYTES) return null;
   const whole = BigInt.asIntN(8 * bytes.length, BigInt(`0x${bytes.toString('hex')}`));
@@ -29,11 +34,13 @@ export function decimalText(bytes: Buffer, scale: number): string | null {
   return `${whole < 0n ? '-' : ''}${digits.slice(0, point)}${scale > 0 ? '.' : ''}${digits.slice(point)}`;
 }
 
-/** `size` null: as few bytes as possible. Returns null if the text is not a decimal, or would lose digits. */
-export function decimalBytes(text: string, scale: number, size: number | null): Buffer | null {
+/** Returns null if the text is not a decimal, or has more digits than the type. */
+export function decimalBytes(text: string, scale: number, type: AvroType): Buffer | null {
+  const size = 'size' in type ? type.size : null;
   const [, before, after = ''] = /^(-?\d{1,300})(?:\.(\d+))?$/.exec(text) ?? [];
   if (before === undefined || /[^0]/.test(after.slice(scale))) return null;
   const whole = BigInt(before + after.slice(0, scale).padEnd(scale, '0'));
+  if (String(whole).replace('-', '').length > precisionOf(type)) return null;
   let length = size ?? 1;
   while (size === null && BigInt.asIntN(8 * length, whole) !== whole) length += 1;
   if (length > MAX_BYTES || BigInt.asIntN(8 * length, whole) !== whole) return null;

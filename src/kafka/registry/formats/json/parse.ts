@@ -2,10 +2,11 @@
 import { isUtf8 } from 'node:buffer';
 import { Validator, type OutputUnit, type SchemaObject } from '@cfworker/json-schema';
 import { must } from '../../../../base/errors/assert.ts';
-import { parseExactJson, writeJson } from '../../../../base/text/exact-json.ts';
+import { jsonTextOf, parseExactJson, writeJson } from '../../../../base/text/exact-json.ts';
 import { Undecidable, InvalidData } from '../format.ts';
 import type { ValidationError, Incompatibility, ParsedSchema, SchemaSource } from '../format.ts';
-import { findExcess, isFields, Numeral, printJson, readJson, type Json } from '../json-text.ts';
+import { isFields, Numeral, printJson, readJson, type Json } from '../json-text.ts';
+import { withinLimits } from '../typed-numbers.ts';
 import { findIncompatibilities } from './compatibility.ts';
 import { compile, type Compiled } from './compile.ts';
 import { isIncluded } from './inclusion.ts';
@@ -129,10 +130,11 @@ class JsonSchema implements ParsedSchema {
   }
 
   encode(value: unknown): Uint8Array {
-    const text = withinLimits(asUnfit('', () => writeJson(value)));
+    const text = withinLimits(jsonTextOf(value) ?? asUnfit('', () => writeJson(value)));
     // The text is what counts: in it, a date is a string, and an undefined property is absent.
     const { valid, errors } = runBounded(
-      () => (this.#validator ??= new Validator(schemaOfRule(this.#compiled.rule))).validate(JSON.parse(text)),
+      () =>
+        (this.#validator ??= new Validator(schemaOfRule(this.#compiled.rule))).validate(JSON.parse(text, keepFraction)),
       (reason) => new InvalidData(`the value cannot be checked against the schema: ${reason}`),
     );
     if (!valid) throw new InvalidData(describe(errors, must(this.#validator, 'it has run')));
@@ -146,10 +148,10 @@ class JsonSchema implements ParsedSchema {
   }
 }
 
-function withinLimits(text: string): string {
-  const excess = findExcess(text);
-  if (excess !== undefined) throw new InvalidData(`the value ${excess}`);
-  return text;
+/** The validator takes doubles. A fraction that would be rounded to an integer gets the next double instead. */
+function keepFraction(_: string, value: unknown, { source = '' }: { source?: string } = {}): unknown {
+  if (!Number.isInteger(value) || !/^-?\d+\.0*[1-9]\d*$/.test(source)) return value;
+  return (value as number) * (Number.parseInt(source, 10) === value ? 1 + Number.EPSILON : 1 - Number.EPSILON);
 }
 
 function asUnfit<Result>(introduction: string, convert: () => Result): Result {

@@ -1,8 +1,10 @@
 /** Turns plain data into the bytes of a message. It refuses what does not fit, where protobufjs would convert it. */
 import { types } from 'node:util';
 import protobuf from 'protobufjs';
+import { isPlainObject } from '../../../../base/input/objects.ts';
 import { InvalidData } from '../format.ts';
 import { MAX_DEPTH } from '../limits.ts';
+import { nearestFloat, withExactNumbers } from '../typed-numbers.ts';
 import { MAX_FIELD_NUMBER } from './file.ts';
 import { GROUP_END, WITH_LENGTH, type Scalar } from './scalars.ts';
 import { findMapFields, wireTypeOf, type LinkedField, type MessageType } from './types.ts';
@@ -13,11 +15,13 @@ interface Scope {
   readonly depth: number;
 }
 
+const MAX_NAMED_FIELDS = 8;
+
 type Primitive = number | bigint | boolean | string | Uint8Array;
 
 export function encodeMessage(type: MessageType, value: unknown): Uint8Array {
   const writer = protobuf.Writer.create();
-  writeMessage(type, value, { writer, path: 'value', depth: 1 });
+  writeMessage(type, withExactNumbers(value), { writer, path: 'value', depth: 1 });
   return writer.finish();
 }
 
@@ -25,16 +29,20 @@ function unfit({ path }: Scope, reason: string): InvalidData {
   return new InvalidData(`${path} ${reason}`);
 }
 
-function entriesOf(value: unknown, context: Scope): [string, unknown][] {
-  if (Object.prototype.toString.call(value) !== '[object Object]') throw unfit(context, 'must be an object');
-  return Object.entries(value as object);
+/** `type`: absent for a map. */
+function entriesOf(value: unknown, context: Scope, type?: MessageType): [string, unknown][] {
+  if (isPlainObject(value)) return Object.entries(value);
+  if (type === undefined) throw unfit(context, 'must be an object with the entries of the map');
+  const names = [...new Set(type.byName.values().map(({ name }) => name))];
+  const listed = `${names.slice(0, MAX_NAMED_FIELDS).join(', ') || 'none'}${names.length > MAX_NAMED_FIELDS ? ', …' : ''}`;
+  throw unfit(context, `must be an object with the fields of ${type.fullName}: ${listed}`);
 }
 
 function writeMessage(type: MessageType, value: unknown, context: Scope): void {
   if (context.depth > MAX_DEPTH) throw new InvalidData(`the value is nested deeper than ${MAX_DEPTH} levels`);
   const given = new Map<LinkedField, unknown>();
   const oneofs = new Map<string | undefined, string>();
-  for (const [name, member] of entriesOf(value, context)) {
+  for (const [name, member] of entriesOf(value, context, type)) {
     const field = type.byName.get(name);
     if (field === undefined)
       throw unfit(context, `has ${JSON.stringify(name)}, which is not a field of ${type.fullName}`);
@@ -133,10 +141,10 @@ function describe(type: Scalar): string {
 
 /** Returns undefined if the value does not fit. */
 function toScalar(type: Scalar, value: unknown): Primitive | undefined {
-  if (type === 'string') return typeof value === 'string' ? value : undefined;
+  if (type === 'string') return typeof value === 'string' && value.isWellFormed() ? value : undefined;
   if (type === 'bool') return typeof value === 'boolean' ? value : undefined;
   if (type === 'bytes') return toBytes(value);
-  return type === 'float' || type === 'double' ? toFloat(type, value) : toInteger(type, value);
+  return type === 'float' || type === 'double' ? nearestFloat(value, type) : toInteger(type, value);
 }
 
 function toBytes(value: unknown): Uint8Array | undefined {
@@ -144,13 +152,6 @@ function toBytes(value: unknown): Uint8Array | undefined {
   if (typeof value !== 'string') return undefined;
   const bytes = Buffer.from(value, 'base64');
   return bytes.toString('base64') === value.padEnd(Math.ceil(value.length / 4) * 4, '=') ? bytes : undefined;
-}
-
-function toFloat(type: 'float' | 'double', value: unknown): number | undefined {
-  const isSpecial = typeof value === 'string' && /^(NaN|-?Infinity)$/.test(value);
-  if (typeof value !== 'number' && typeof value !== 'bigint' && !isSpecial) return undefined;
-  const number = Number(value);
-  return type === 'float' && Number.isFinite(number) && !Number.isFinite(Math.fround(number)) ? undefined : number;
 }
 
 function toInteger(type: Scalar, value: unknown): number | bigint | undefined {
