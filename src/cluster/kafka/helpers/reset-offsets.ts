@@ -18,8 +18,8 @@ const OPTIONS = [...TARGETS, 'topics', 'partition', 'validateOnly'];
 const LARGEST = Number.MAX_SAFE_INTEGER;
 
 type Found = PartitionOffsets & Omit<MovedOffset, 'offset'>;
-/** Gives the new offset of a partition, or null to leave it out. */
-type Target = (found: Found, client: KafkaClient) => number | null | Promise<number>;
+/** Gives the new offset of a partition. */
+type Target = (found: Found, client: KafkaClient) => number | Promise<number>;
 
 export async function resetOffsets(
   cluster: HelperContext,
@@ -53,7 +53,13 @@ export async function resetOffsets(
     const topics = new Set(wanted ?? committed.map(({ topic }) => topic));
     if (topics.size === 0) throw withoutTopics(groupId, group !== undefined);
     const before = new Map(committed.map(({ topic, partition, offset }) => [partitionId(topic, partition), offset]));
-    const moved = await findNewOffsets(client, { topics, only, before, target });
+    const moved = await findNewOffsets(client, {
+      topics,
+      only,
+      before,
+      target,
+      isShift: given['shiftBy'] !== undefined,
+    });
     if (moved.length === 0) throw invalid(`Group "${groupId}" has no committed offset to shift in these partitions.`);
     if (validateOnly) return moved;
     const offsets = moved.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
@@ -75,16 +81,21 @@ interface Move {
   /** The committed offsets, by partition id. */
   readonly before: ReadonlyMap<string, number>;
   readonly target: Target;
+  /** A shift leaves out the partitions without a committed offset. */
+  readonly isShift: boolean;
 }
 
-async function findNewOffsets(client: KafkaClient, { topics, only, before, target }: Move): Promise<MovedOffset[]> {
+async function findNewOffsets(
+  client: KafkaClient,
+  { topics, only, before, target, isShift }: Move,
+): Promise<MovedOffset[]> {
   const moved: MovedOffset[] = [];
   for (const topic of topics) {
-    for (const each of await findPartitions(client, topic, only)) {
+    const isMoved = (partition: number): boolean => !isShift || before.has(partitionId(topic, partition));
+    for (const each of await findOffsets(client, topic, (all) => choosePartitions(topic, all, only).filter(isMoved))) {
       const { partition } = each;
       const topicPartition = { topic, partition, previous: before.get(partitionId(topic, partition)) ?? null };
-      const offset = await target({ ...each, ...topicPartition }, client);
-      if (offset !== null) moved.push({ ...topicPartition, offset });
+      moved.push({ ...topicPartition, offset: await target({ ...each, ...topicPartition }, client) });
     }
   }
   return moved;
@@ -95,10 +106,9 @@ function withoutTopics(groupId: string, exists: boolean): ClusterError {
   return new ClusterError('GroupNotFound', `Group "${groupId}" does not exist. To create it, specify its topics.`);
 }
 
-async function findPartitions(client: KafkaClient, topic: string, only: number | null): Promise<PartitionOffsets[]> {
-  const all = await findOffsets(client, topic);
+function choosePartitions(topic: string, all: readonly number[], only: number | null): readonly number[] {
   if (only === null) return all;
-  if (only < all.length) return all.slice(only, only + 1);
+  if (only < all.length) return [only];
   throw new ClusterError(
     'PartitionNotFound',
     `Topic "${topic}" has no partition ${only}; its partition count is ${all.length}.`,
@@ -126,7 +136,7 @@ function atTime(time: number): Target {
 }
 
 function shifted(distance: number): Target {
-  return ({ previous, start, end }) => (previous === null ? null : Math.min(end, Math.max(start, previous + distance)));
+  return ({ previous, start, end }) => Math.min(end, Math.max(start, (previous ?? 0) + distance));
 }
 
 function atOffset(offset: number): Target {
