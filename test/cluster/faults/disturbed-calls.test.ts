@@ -42,7 +42,7 @@ test('an unknown outcome has the chosen effect, and a repeat with its id leaves 
       await cluster.client(bank).note('spared');
       const { code, message, details, stack } = await errorOf(cluster.client(bank).deposit(account, 5));
       assert.equal([code, fault.hits, fault.left], ['OutcomeUnknown', 1, 0]);
-      assert.match(message, 'OutcomeUnknown was injected into deposit()');
+      assert.match(message, 'This error was injected into deposit()');
       assert.match(stack ?? '', 'disturbed-calls.test');
       assert.is(await cluster.client(bank).balance(account), afterEffect ? 6 : 1);
       assert.is(await cluster.client(bank, { requestId: String(details['requestId']) }).deposit(account, 5), 6);

@@ -101,7 +101,7 @@ test("it names each method's first failure with its line, and a late write lands
     lines.filter((line) => /^await|has thrown/.test(line)).map((line) => line.slice(0, 110)),
     [
       "await cluster.disturbCalls({ calls: ['listTopics'], error: 'Timeout' });",
-      '  run() has thrown: ClusterError: Timeout was injected into listTopics() by disturbCalls() or chaos(). This at',
+      '  run() has thrown: ClusterError: This error was injected into listTopics() by disturbCalls() or chaos(). This',
       "await cluster.disturbCalls({ calls: ['registerBroker'], error: 'OutcomeUnknown', afterEffect: 'late' });",
       '  check() has thrown: Assertion: It has landed.',
     ],
