@@ -143,7 +143,7 @@ inBrowser('an empty optional field is left out, also before a filled one', () =>
 inBrowser('a diverged node is shown with the step', () =>
   withCluster('warned', { nodes: 2, stateMachine: ledgerAt(), proposalTimeoutMs: 60_000 }, (runner) =>
     withService({ name: 'ledger', definition: ledger, runner }, {}, ({ url }) =>
-      withPage(browser(), { url }, async (page) => {
+      withPage(browser(), { url, expected: /status of 50\d/ }, async (page) => {
         await runner.transferLeadership(1);
         await runner.client(ledger).drift(2, 0);
         const problems = page.getByRole('list', { name: 'Problems' });
@@ -155,6 +155,16 @@ inBrowser('a diverged node is shown with the step', () =>
         const choices = await page.getByLabel('Read from').locator('option').allTextContents();
         assert.equal(choices, ['any node (now 1)', 'node 1', 'node 2 (diverged)']);
         await page.getByRole('region', { name: 'Log' }).getByText('no-op').first().waitFor();
+        await page.setViewportSize({ width: 390, height: 800 });
+        await follow(page, '! not healthy');
+        await follow(page, 'Cluster');
+        await press(page, 'Stop all nodes');
+        await press(page, 'Stop all');
+        await page.getByRole('alertdialog').waitFor({ state: 'detached' });
+        for (const id of [1, 2]) await page.getByRole('button', { name: `Restart node ${id}` }).waitFor();
+        for (const id of [1, 2]) await press(page, `Restart node ${id}`);
+        await page.getByText('✓ healthy').waitFor();
+        assert.is(await runner.client(ledger, { node: 2 }).page(0), 'usual');
       }),
     ),
   ),

@@ -27,6 +27,8 @@ export interface Polled<Value> {
 interface Polling extends Reading {
   /** If true, a value is requested again only after a change that was made on this page. */
   readonly isPaused?: boolean;
+  /** A change of it counts as a new request. */
+  readonly dependsOn?: string | null;
 }
 
 const pollers = new Set<() => void>();

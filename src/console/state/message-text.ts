@@ -27,6 +27,11 @@ export function preview(text: string, length: number): string {
   return visible(text.slice(0, length).replace(/\s+/g, ' '));
 }
 
+/** Like `preview`, but no two keys look the same, and the search finds what is copied from it. */
+export function keyPreview(text: string, length: number): string {
+  return visible(text.slice(0, length)).replaceAll('\n', '\\u{a}').replaceAll('\t', '\\u{9}');
+}
+
 /** The key or the value of a message, as it is best read. */
 export interface Field {
   readonly text: string | null;

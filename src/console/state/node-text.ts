@@ -44,7 +44,8 @@ function isLastSoundNode(dashboard: DashboardState, id: number): boolean {
 /** What the cluster loses if this node is killed or paused. Null if there is no reason to ask first. */
 export function riskOfStopping(dashboard: DashboardState, id: number): string | null {
   const risks = [
-    isLastSoundNode(dashboard, id) && 'This may be the last sound node. Without it, only diverged state can be read.',
+    isLastSoundNode(dashboard, id) &&
+      'This may be the last sound node. Without it, only diverged state can be read. To repair the nodes, use "Stop all".',
     leavesNoMajority(dashboard, id) && 'The cluster loses its majority without this node.',
   ];
   return risks.filter(Boolean).join(' ') || null;

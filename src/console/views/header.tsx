@@ -88,10 +88,23 @@ function FirstProblem({ dashboard }: { readonly dashboard: DashboardState }): JS
   );
 }
 
-/** The health indicator. Missing brokers count too: they matter more to a Kafka client than the nodes do. */
+/**
+ * The health indicator. Missing brokers count too: they matter more to a Kafka client than the nodes do. On a narrow
+ * screen, only this leads to the banners.
+ */
 function Health({ healthy, metadata, groupedFaults }: DashboardState): JSX.Element | null {
-  if (!healthy) return <span class="bad">! not healthy</span>;
-  if (metadata?.problems.length) return <span class="warn">! degraded</span>;
+  if (!healthy)
+    return (
+      <a class="bad" {...toBanners()}>
+        ! not healthy
+      </a>
+    );
+  if (metadata?.problems.length)
+    return (
+      <a class="warn" {...toBanners()}>
+        ! degraded
+      </a>
+    );
   return groupedFaults.total === 0 ? <span class="good">✓ healthy</span> : null;
 }
 

@@ -175,7 +175,7 @@ async function takeElection(browser: Browser): Promise<void> {
         await (await nodes.waitForLeader()).kill();
         await delay(2 * SETTLE_MS);
         const panel = must(await page.locator('.panel-raft-messages').boundingBox(), 'a diagram');
-        await page.screenshot({ path: join(MANUAL, 'election.png'), fullPage: true, clip: { ...panel, height: 350 } });
+        await page.screenshot({ path: join(MANUAL, 'election.png'), fullPage: true, clip: { ...panel, height: 385 } });
       }),
     ),
   );

@@ -36,6 +36,7 @@ export function Nodes({ dashboard }: { readonly dashboard: DashboardState }): JS
   const aside = (
     <div class="actions">
       <span class="note">{scale}</span>
+      {!dashboard.readOnly && <StopAll dashboard={dashboard} />}
       {!dashboard.readOnly && <AddNode dashboard={dashboard} action={action} />}
     </div>
   );
@@ -62,6 +63,19 @@ export function Nodes({ dashboard }: { readonly dashboard: DashboardState }): JS
       <LogEntries />
     </Panel>
   );
+}
+
+/** The advice on a divergence asks for this. Unlike a kill, a clean stop saves the acknowledged state. */
+function StopAll({ dashboard: { nodes, soundNodes } }: Pick<NodeRowProps, 'dashboard'>): JSX.Element | null {
+  const running = nodes.filter(({ role }) => role !== 'stopped');
+  if (soundNodes === undefined || running.length === 0) return null;
+  const stopAll = async (): Promise<void> => {
+    for (const { id } of running.filter(({ paused }) => paused)) await post(`/v1/nodes/${id}/resume`);
+    await Promise.all(running.map(({ id }) => post(`/v1/nodes/${id}/stop`)));
+  };
+  const risk =
+    'No call is served until you restart the nodes. A sound node first saves its state, from which all of them then continue.';
+  return <ConfirmedButton verb="Stop all" object="nodes" risk={risk} waitsFor="the nodes" onConfirm={stopAll} />;
 }
 
 /** Asks for the region if the cluster has some. */

@@ -7,7 +7,7 @@ import { Dialog } from '../../components/dialog.tsx';
 import { NumberField, SelectField, TextField } from '../../components/fields.tsx';
 import { Name } from '../../components/name.tsx';
 import { FailureNote } from '../../components/panel.tsx';
-import { usePolled } from '../../components/polling.ts';
+import { usePolled, type Polled } from '../../components/polling.ts';
 import { Table } from '../../components/table.tsx';
 import { known, plural, whole } from '../../state/numbers.ts';
 import { FIRST_RESET, resetOf, TARGETS, type ResetForm } from '../../state/offset-reset.ts';
@@ -63,7 +63,7 @@ export function ResetOffsets({ groupId, partitions, hasOffsets, members, onClose
           The group has {plural(members, 'member')}. Stop its consumers first, since they would overwrite the offsets.
         </p>
       )}
-      <FailureNote failure={failure} />
+      {reset !== null && <Progress isCurrent={isCurrent} failure={failure} />}
       {moved !== null && failure === null && (
         <>
           <Preview moved={moved} isCurrent={isCurrent} />
@@ -72,6 +72,10 @@ export function ResetOffsets({ groupId, partitions, hasOffsets, members, onClose
       )}
     </Dialog>
   );
+}
+
+function Progress({ isCurrent, failure }: Omit<Polled<unknown>, 'value'>): JSX.Element {
+  return isCurrent ? <FailureNote failure={failure} /> : <p class="note loading">Loading…</p>;
 }
 
 interface TopicChoiceProps {

@@ -1,15 +1,23 @@
 /** Lists the messages that the search finds, and shows one completely below its row. */
 import type { JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { describeHeldBack } from '../../../base/text/held-back.ts';
 import type { ServedMessage } from '../../../service/results/served-messages.ts';
 import { pathOf, type WithHeaders } from '../../api.ts';
 import { FailureNote } from '../../components/panel.tsx';
-import { usePolled } from '../../components/polling.ts';
+import { refreshAll, usePolled } from '../../components/polling.ts';
 import { Table, type Column } from '../../components/table.tsx';
 import { changeQuery, go, useQuery, withQuery } from '../../location.ts';
 import { listEndOf, MAX_COUNT, messageQuery, type ListEnd, type MessageQuery } from '../../state/message-query.ts';
-import { keyOf, lacksSchema, preview, valueOf, type Expected, type Field } from '../../state/message-text.ts';
+import {
+  keyOf,
+  keyPreview,
+  lacksSchema,
+  preview,
+  valueOf,
+  type Expected,
+  type Field,
+} from '../../state/message-text.ts';
 import { moment, plural, whole } from '../../state/numbers.ts';
 import { Hex } from './hex.tsx';
 import { MessageView } from './message-view.tsx';
@@ -39,12 +47,13 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
     withHeaders: true,
   });
   const arrivals = useArrivals(pathOf('topics', topic), query, isCurrent ? value : null);
-  const heldBack = useHeldBack(topic, isPaused);
+  const listed = value?.body ?? [];
+  const heldBack = useHeldBack(topic, isPaused ? listed : null);
   const { subjects } = useTopicSubjects(topic);
-  const expected = expectedOf(subjects, value?.body ?? []);
+  const expected = expectedOf(subjects, listed);
   const isOpen = (message: ServedMessage): boolean => placeOf(message) === open;
-  const view = (listed?: ServedMessage): JSX.Element => (
-    <MessageView key={open} topic={topic} place={open} listed={listed} expected={expected} />
+  const view = (message?: ServedMessage): JSX.Element => (
+    <MessageView key={open} topic={topic} place={open} listed={message} expected={expected} />
   );
   if (value === null)
     return failure === null ? <p class="none loading">Loading…</p> : <FailureNote failure={failure} />;
@@ -74,12 +83,20 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
   );
 }
 
-/** What open transactions hide in the selected partitions. Null if nothing, and undefined until that is known. */
-function useHeldBack(topic: string, isPaused: boolean): string | null | undefined {
+/**
+ * What open transactions hide in the selected partitions. Null if nothing, and undefined until that is known. An empty
+ * list that is `paused` is read again at their end, since it would then claim that there are no messages.
+ */
+function useHeldBack(topic: string, paused: readonly ServedMessage[] | null): string | null | undefined {
   const { partition: selected = '' } = useQuery();
-  const offsets = useTopicOffsets(topic, isPaused);
-  if (offsets === null) return undefined;
-  return describeHeldBack(offsets.filter(({ partition }) => selected === '' || partition === Number(selected)));
+  const offsets = useTopicOffsets(topic)?.filter(({ partition }) => selected === '' || partition === Number(selected));
+  const text = offsets && describeHeldBack(offsets);
+  const before = useRef(text);
+  useEffect(() => {
+    if (paused?.length === 0 && typeof before.current === 'string') refreshAll();
+    before.current = text;
+  }, [text]);
+  return text;
 }
 
 /** Stands below the rows, which it would otherwise move with every transaction. */
@@ -165,12 +182,12 @@ function columnsOf(
     {
       name: 'key',
       share: keyShare,
-      cell: (message) => previewOf(keyOf(message), 'no key', lacksSchema(message, 'key', expected)),
+      cell: (message) => previewOf(keyOf(message), 'key', lacksSchema(message, 'key', expected)),
     },
     {
       name: 'value',
       share: 100 - keyShare,
-      cell: (message) => previewOf(valueOf(message), 'no value', lacksSchema(message, 'value', expected)),
+      cell: (message) => previewOf(valueOf(message), 'value', lacksSchema(message, 'value', expected)),
     },
   ];
 }
@@ -190,14 +207,13 @@ function Opener({ message, isOpen }: { readonly message: ServedMessage; readonly
   );
 }
 
-/** `missing`: shown if there is no such field. */
-function previewOf({ text, base64, isEmpty, isCut }: Field, missing: string, isPlain: boolean): JSX.Element {
-  if (text === null || isEmpty) return <span class="soft">{text === null ? missing : 'empty'}</span>;
+function previewOf({ text, base64, isEmpty, isCut }: Field, part: keyof Expected, isPlain: boolean): JSX.Element {
+  if (text === null || isEmpty) return <span class="soft">{text === null ? `no ${part}` : 'empty'}</span>;
   return (
     <div class="preview">
       {isPlain && <span class="badge warn">no schema</span>}
       {base64 === undefined ? (
-        <bdi>{preview(text, PREVIEW_LENGTH)}</bdi>
+        <bdi class="verbatim">{(part === 'key' ? keyPreview : preview)(text, PREVIEW_LENGTH)}</bdi>
       ) : (
         <Hex base64={base64} most={PREVIEW_BYTES} isCut={isCut} />
       )}

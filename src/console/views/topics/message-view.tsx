@@ -1,8 +1,8 @@
 /** One message with its key and headers. The value is shown decoded, as text, as indented JSON, or as bytes. */
 import { Fragment, type JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import type { ServedMessage } from '../../../service/results/served-messages.ts';
-import { pathOf } from '../../api.ts';
+import { pathOf, type ApiFailure } from '../../api.ts';
 import { CopyButton } from '../../components/copy-button.tsx';
 import { FailureNote } from '../../components/panel.tsx';
 import { usePolled } from '../../components/polling.ts';
@@ -53,12 +53,7 @@ interface PartProps {
 
 export function MessageView({ topic, place, listed, expected }: MessageViewProps): JSX.Element {
   const [partition = '', offset = ''] = place.split('-');
-  const path = `${pathOf('topics', topic)}/messages`;
-  const alone = `${path}${searchOf({ partition, offset, limit: '1', as: 'schema', asShown: 'true' })}`;
-  const isWhole = listed !== undefined && listed.cut !== true;
-  const { value: found, failure } = usePolled<ServedMessage[]>(isWhole ? null : alone, { isPaused: true });
-  const message = found?.find((each) => each.offset === Number(offset)) ?? listed;
-  const offsets = useTopicOffsets(message === undefined && found !== null ? topic : null, true);
+  const { message, failure, note } = useMessage({ topic, partition, offset }, listed);
   const title = `Offset ${whole(Number(offset))} of partition ${partition}`;
   return (
     <section class="editor message" aria-label={title}>
@@ -72,10 +67,27 @@ export function MessageView({ topic, place, listed, expected }: MessageViewProps
         </button>
       </div>
       <FailureNote failure={failure} />
-      {offsets !== null && <p class="note sentence">{whyMissing(offsets, Number(partition), Number(offset))}</p>}
+      {message === undefined && failure === null && <p class="note sentence">{note}</p>}
       {message !== undefined && <Content message={message} expected={expected} />}
     </section>
   );
+}
+
+/** `note`: why the message is missing. Each new reason causes a further read, since it may be readable instead. */
+function useMessage(
+  { topic, partition, offset }: Readonly<Record<'topic' | 'partition' | 'offset', string>>,
+  listed: ServedMessage | undefined,
+): { message: ServedMessage | undefined; failure: ApiFailure | null; note: string } {
+  const search = searchOf({ partition, offset, limit: '1', as: 'schema', asShown: 'true' });
+  const path = listed !== undefined && listed.cut !== true ? null : `${pathOf('topics', topic)}/messages${search}`;
+  const [reason, setReason] = useState<string | null>(null);
+  const { value: found, failure, isCurrent } = usePolled<ServedMessage[]>(path, { isPaused: true, dependsOn: reason });
+  const message = found?.find((each) => each.offset === Number(offset)) ?? listed;
+  const offsets = useTopicOffsets(message === undefined && found !== null ? topic : null);
+  useEffect(() => {
+    if (offsets !== null) setReason(whyMissing(offsets, Number(partition), Number(offset)));
+  }, [offsets]);
+  return { message, failure, note: isCurrent && reason !== null ? reason : 'Loading…' };
 }
 
 function Content({ message, expected }: PartProps): JSX.Element {
@@ -108,7 +120,7 @@ function Fields({ message, expected }: PartProps): JSX.Element {
       {headersOf(message).map(({ name, text, base64 }, at) => (
         <Fragment key={at}>
           <dt>
-            header <bdi>{name}</bdi>
+            header <bdi class="verbatim">{name}</bdi>
           </dt>
           <dd>{text === null ? <span class="soft">no value</span> : fieldOf(text, base64)}</dd>
         </Fragment>
@@ -119,7 +131,7 @@ function Fields({ message, expected }: PartProps): JSX.Element {
 
 function fieldOf(text: string, base64: string | undefined): JSX.Element {
   if (text === '') return <span class="soft">empty</span>;
-  return base64 === undefined ? <bdi>{text}</bdi> : <Hex base64={base64} most={MAX_BYTES} />;
+  return base64 === undefined ? <bdi class="verbatim">{text}</bdi> : <Hex base64={base64} most={MAX_BYTES} />;
 }
 
 interface DecodingProps {

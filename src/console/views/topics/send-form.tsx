@@ -96,8 +96,8 @@ export function SendForm({ topic, topicId, partitions }: ShownTopic): JSX.Elemen
   const action = useAction();
   const form = useRef<HTMLFormElement>(null);
   const [draft, setDraft] = useKeptState(`draft ${topicId}`, EMPTY_DRAFT);
-  const { key, partition } = draft;
-  const field = (name: keyof typeof draft): { value: string; onValue: (text: string) => void } => ({
+  const { key } = draft;
+  const field: Field = (name) => ({
     value: draft[name],
     onValue: (text) => setDraft((was) => ({ ...was, [name]: text })),
   });
@@ -105,7 +105,8 @@ export function SendForm({ topic, topicId, partitions }: ShownTopic): JSX.Elemen
   const [headers, setHeaders] = useKeptState<readonly HeaderRow[]>(`headers ${topicId}`, []);
   const usual = useTopicSubjects(topic);
   const [chosen, setChosen] = useKeptState<Partial<TopicSubjects>>(`subjects ${topicId}`, {});
-  const types = useMessageTypes(chosen.value ?? usual.subjects.value);
+  const subjects = { ...usual.subjects, ...chosen };
+  const types = useMessageTypes(subjects.value);
   const messageType = types.includes(draft.messageType) ? draft.messageType : '';
   const [traced, setTraced] = useState<Written | null>(null);
   const turn = useRef(Math.floor(Math.random() * partitions));
@@ -126,24 +127,15 @@ export function SendForm({ topic, topicId, partitions }: ShownTopic): JSX.Elemen
       }}
     >
       <h2>Write a message</h2>
-      <div class="fields">
-        <TextField name="Message key" example="none" {...field('key')} />
-        <NumberField
-          name="To partition"
-          least={0}
-          ifEmpty={key === '' ? 'in turn' : 'by key'}
-          {...field('partition')}
-        />
-      </div>
-      {key !== '' && partition === '' && (
-        <SelectField name="Partitioner" choices={PARTITIONERS} {...field('partitioner')} />
-      )}
+      <KeyFields field={field} />
       <TextField name="Value" kind="lines" isDisabled={isTombstone} {...field('value')} />
+      <NullNote part="key" typed={key} subject={subjects.key} />
+      <NullNote part="value" typed={isTombstone ? '' : draft.value} subject={subjects.value} />
       <Checkbox name="No value (deletes the key)" isChecked={isTombstone} onChange={setTombstone} />
       {useAbilities().hasRegistry && (
         <SubjectFields
           topic={topic}
-          subjects={{ ...usual.subjects, ...chosen }}
+          subjects={subjects}
           hasKey={usual.subjects.key !== ''}
           onChange={(change) => setChosen({ ...chosen, ...change })}
         />
@@ -160,6 +152,49 @@ export function SendForm({ topic, topicId, partitions }: ShownTopic): JSX.Elemen
       {traced !== null && <KeyElsewhere topic={topic} written={traced} />}
       {traced !== null && <MessagePath copies={traced.copies} />}
     </form>
+  );
+}
+
+type Field = (name: keyof typeof EMPTY_DRAFT) => { value: string; onValue: (text: string) => void };
+
+/** The key, and what else decides the partition. */
+function KeyFields({ field }: { readonly field: Field }): JSX.Element {
+  const { value: key } = field('key');
+  return (
+    <>
+      <div class="fields">
+        <TextField name="Message key" example="none" {...field('key')} />
+        <NumberField
+          name="To partition"
+          least={0}
+          ifEmpty={key === '' ? 'in turn' : 'by key'}
+          {...field('partition')}
+        />
+      </div>
+      {key !== '' && field('partition').value === '' && (
+        <SelectField name="Partitioner" choices={PARTITIONERS} {...field('partitioner')} />
+      )}
+    </>
+  );
+}
+
+interface NullNoteProps {
+  readonly part: keyof TopicSubjects;
+  readonly typed: string;
+  readonly subject: string;
+}
+
+/** Like Confluent's serializers, the service encodes no null. */
+function NullNote({ part, typed, subject }: NullNoteProps): JSX.Element | null {
+  const { value } = usePolled<ServedSubject>(
+    subject !== '' && typed.trim() === 'null' ? pathOf('schemas', subject) : null,
+  );
+  if (value === null || jsonForSchema(typed, value.shown.schema) !== typed) return null;
+  return (
+    <p class="note warn" role="status">
+      With a schema, null is written as no {part}
+      {part === 'value' && '. That is a tombstone, which deletes the key in a compacted topic'}.
+    </p>
   );
 }
 

@@ -4,8 +4,8 @@ import { pathOf } from '../../api.ts';
 import { usePolled } from '../../components/polling.ts';
 
 /** Null until the response, or without a topic. Empty if the request has failed. */
-export function useTopicOffsets(topic: string | null, isPaused = false): readonly PartitionOffsets[] | null {
+export function useTopicOffsets(topic: string | null): readonly PartitionOffsets[] | null {
   const path = topic === null ? null : `${pathOf('topics', topic)}/offsets?partial=true`;
-  const { value, isCurrent } = usePolled<PartitionOffsets[]>(path, { isPaused });
+  const { value, isCurrent } = usePolled<PartitionOffsets[]>(path);
   return isCurrent ? (value ?? []) : null;
 }
