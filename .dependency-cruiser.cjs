@@ -130,6 +130,8 @@ const parts = {
       'consensus/client/limits',
       'consensus/client/options',
       'consensus/client/uncounted',
+      'consensus/transport/link-item-numbers',
+      'consensus/transport/link-reader',
       'etcd/is-etcd',
       'definitions/calls/arguments',
       'definitions/calls/json-schemas',
