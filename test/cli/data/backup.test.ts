@@ -72,9 +72,9 @@ test('later results that agree do not hide a difference', () =>
   withDataDir(async (folder) => {
     const dataDir = `${folder}/data`;
     await crashShop(dataDir);
-    // Such a start saves no replay.
+    // Such a start saves no replay, unless a command or a linearizable query follows.
     const options = { stateMachine: SHOP_MODULE, dataDir, compareResults: false };
-    await withCluster('restarted', options, (cluster) => cluster.client(shop).sales());
+    await withCluster('restarted', options, (cluster) => cluster.client(shop, { consistency: 'local' }).sales());
     const save = ['snapshot', 'save', `${folder}/backup`, '--data', dataDir];
     const { stderr } = await runCommand([...save, '--state-machine', fileURLToPath(SHOP_MODULE)], { SHOP: 'closed' });
     assert.match(stderr, /Nothing was written.*"sell" at log index \d+/);

@@ -1,7 +1,8 @@
 /** The stores of a Raft cluster that share their hashes: who diverges, and what a diverged one no longer does. */
-import { rejects } from 'node:assert/strict';
+import { fail, rejects } from 'node:assert/strict';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { HashedEntry } from '../../../src/consensus/node/hashed-entries.ts';
 import type { NodeStoreOptions } from '../../../src/consensus/node/node-store.ts';
 import { RaftHashes } from '../../../src/consensus/node/raft-hashes.ts';
 import { ResultCheck } from '../../../src/consensus/node/result-check.ts';
@@ -24,14 +25,6 @@ function createCluster(slots?: number) {
     new DrivenStore({ hashes: onRaft(new SharedHashes(memory)), ...options }, suffix);
 }
 
-const hashed = (index: number, hash: number) => ({
-  index,
-  session: '',
-  sequence: 1,
-  hash,
-  migrationHash: null,
-  isComplete: true,
-});
 const kindsOf = ({ toHost }: DrivenStore) => toHost.splice(0).map(({ kind }) => kind);
 
 function read(driven: DrivenStore, index = driven.state.appliedIndex) {
@@ -202,44 +195,40 @@ test('a store that continues from a snapshot knows its running sum', () => {
   assert.equal(read(late.commit('cdefghijk', FOLLOWED)), ['readAnswers']);
 });
 
+/** A new store applies entries with these hashes, from index 1 on. */
+function applyHashes(shared: SharedHashes, hashes: readonly Partial<HashedEntry>[], isOwn: boolean): ResultCheck {
+  const check = new ResultCheck({ definition: undefined });
+  const store = { shell: new TimedShell(), check, appliedIndex: () => hashes.length, record: () => undefined };
+  const blank = { session: '', sequence: 1, hash: 0, migrationHash: null, isComplete: true };
+  const entries = hashes.map((each, place) => ({ ...blank, index: place + 1, ...each }));
+  new RaftHashes(store as never, shared).applied({ runs: [], entries, isOwn });
+  return check;
+}
+
 test('a follower that is far ahead publishes its hashes instead of forgetting them', () => {
-  const memory = createHashMemory();
-  const open = (): [RaftHashes, ResultCheck] => {
-    const check = new ResultCheck({ definition: undefined });
-    const store = { shell: new TimedShell(), check, appliedIndex: () => KEPT_HASHES + 1, record: () => undefined };
-    return [new RaftHashes(store as never, new SharedHashes(memory)), check];
-  };
-  const compare = (firstHash: number) => {
-    const [hashes, check] = open();
-    const entries = Array.from({ length: KEPT_HASHES + 1 }, (_, place) =>
-      hashed(place + 1, place === 0 ? firstHash : 0),
-    );
-    hashes.applied({ runs: [], entries, isOwn: false });
-    return [check.comparedIndex, check.difference?.kind];
-  };
+  const shared = new SharedHashes(createHashMemory());
+  const rest = Array.from({ length: KEPT_HASHES }, () => ({}));
+  const checks = [1, 1, 2].map((hash) => applyHashes(shared, [{ hash }, ...rest], false));
   assert.equal(
-    [compare(1), compare(1), compare(2)],
-    [
-      [Infinity, undefined],
-      [Infinity, undefined],
-      [0, 'state'],
-    ],
+    checks.map(({ comparedIndex, difference }) => difference?.kind ?? comparedIndex),
+    [Infinity, Infinity, 'state'],
   );
+});
+
+test('a leader that ends amid a publication of more than the ring leaves a sum for the next one', () => {
+  const memory = createHashMemory(2_000);
+  const hashes = Array.from({ length: 3_000 }, (_, hash) => ({ hash }));
+  const ending = new SharedHashes(memory);
+  const insert = ending.hashes.getOrInsert.bind(ending.hashes);
+  ending.hashes.getOrInsert = (index, hash) => (index < 2_500 ? insert(index, hash) : fail('killed'));
+  assert.throws(() => applyHashes(ending, hashes, true), /killed/);
+  assert.is(applyHashes(new SharedHashes(memory), hashes, true).comparedIndex, Infinity);
 });
 
 test('an upgrade differs if only the result of its migrate does', () => {
   const shared = new SharedHashes(createHashMemory());
-  const differences = [7, 7, 8].map((migrationHash) => {
-    const check = new ResultCheck({ definition: undefined });
-    const store = { shell: new TimedShell(), check, appliedIndex: () => 2, record: () => undefined };
-    new RaftHashes(store as never, shared).applied({
-      runs: [],
-      entries: [{ ...hashed(2, 5), migrationHash }],
-      isOwn: true,
-    });
-    return check.difference?.command;
-  });
-  assert.equal(differences, [undefined, undefined, 'migrate']);
+  const commands = [7, 7, 8].map((migrationHash) => applyHashes(shared, [{ migrationHash }], true).difference?.command);
+  assert.equal(commands, [undefined, undefined, 'migrate']);
 });
 
 test('a follower keeps its snapshot only once its entries are compared, and drops it if they differ', () => {
