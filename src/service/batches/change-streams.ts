@@ -14,23 +14,32 @@ const SURPLUS_STREAM_MS = 100;
 export class ChangeStreams {
   readonly #store: MetadataStore;
   readonly #parts: CommonParts;
-  #open = 0;
+  /** For each open stream, the function that ends it. */
+  readonly #open = new Set<() => void>();
 
   constructor(store: MetadataStore, parts: CommonParts) {
     this.#store = store;
     this.#parts = parts;
+    parts.stopping.addEventListener('abort', () => {
+      for (const end of this.#open) end();
+    });
   }
 
   async send(fromIndex: unknown, { lines, hungUp }: Caller): Promise<void> {
-    const { limits, stopping, served } = this.#parts;
+    const { limits, stopping } = this.#parts;
+    if (stopping.aborted) throw serviceStopping();
     const ended = new AbortController();
-    const signal = AbortSignal.any([hungUp, stopping, ended.signal]);
+    const signal = AbortSignal.any([hungUp, ended.signal]);
     const changes = this.#store.watch({ fromIndex: readLogIndex(fromIndex, 'fromIndex'), signal });
     lines.onPulse = reportProgress(changes, lines);
-    const isSurplus = this.#open >= limits.waitingCalls;
-    const timer = isSurplus ? setTimeout(() => ended.abort(), SURPLUS_STREAM_MS) : undefined;
+    const end = (): void => {
+      lines.onPulse?.();
+      ended.abort();
+    };
+    const isSurplus = this.#open.size >= limits.waitingCalls;
+    const timer = isSurplus ? setTimeout(end, SURPLUS_STREAM_MS) : undefined;
     if (isSurplus) lines.closeConnection();
-    this.#open += 1;
+    this.#open.add(end);
     try {
       for await (const change of changes) {
         lines.write(`0${Mark.result}${change.index} ${JSON.stringify(change)}`);
@@ -39,11 +48,10 @@ export class ChangeStreams {
     } catch (error) {
       if (!isOwnBacklog(error)) throw error;
     } finally {
-      this.#open -= 1;
+      this.#open.delete(end);
       clearTimeout(timer);
       lines.onPulse = null;
     }
-    if (stopping.aborted || served.hasEnded()) throw serviceStopping();
   }
 }
 

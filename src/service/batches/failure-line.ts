@@ -1,5 +1,5 @@
 /** Turns the error of a call in a batch into its line. */
-import { ClusterError } from '../../base/errors/errors.ts';
+import { ClusterError, isError } from '../../base/errors/errors.ts';
 import { oneLine } from '../../base/text/printable.ts';
 import { Mark } from '../../remote/wire.ts';
 import { errorBody, errorStatus } from '../requests/error-response.ts';
@@ -32,17 +32,19 @@ export function describeFailure(served: Served, target: Target, call: FailedCall
 
 /** Another process, or this one after its restart, can serve the call. A query that has crashed it is no such call. */
 function hasProcessFailed(refusal: unknown, served: Served): boolean {
-  if (isUnavailable(refusal, served) || errorStatus(refusal) === 500) return true;
-  if (!(refusal instanceof ClusterError)) return false;
+  if (!(refusal instanceof ClusterError)) return errorStatus(refusal) === 500;
   const { code, details } = refusal;
+  // An etcd that is full refuses every process alike.
+  if (code === 'StorageFailed' && !served.hasEnded()) return false;
+  if (isUnavailable(refusal, served)) return true;
   return code === 'Stopped' || details['cause'] === 'Stopped' || details['reason'] === 'diverged';
 }
 
 /** The client makes a `cause` of what the handler has thrown. Its stack has the server's paths. */
 function withThrown(error: unknown, isRestricted: boolean): unknown {
-  if (!(error instanceof ClusterError) || (error.details['command'] ?? error.details['query']) === undefined)
-    return error;
-  const { stack, ...fields } = error.cause as Error;
+  if (!(error instanceof ClusterError) || !isError(error.cause)) return error;
+  if ((error.details['command'] ?? error.details['query']) === undefined) return error;
+  const { stack, ...fields } = error.cause;
   const thrown = isRestricted ? fields : { ...fields, stack };
   return new ClusterError(error.code, error.message, { ...error.details, thrown });
 }

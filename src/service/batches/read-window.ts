@@ -26,14 +26,14 @@ export class ResultLengths {
   }
 }
 
-/** Begins the calls in their order. `weigh` gets the present time, and `run` never rejects. */
+/** Begins the calls in their order. `weigh` gets the present time. */
 export async function runInWindow<Call>(
   calls: readonly Call[],
   weigh: (call: Call, now: number) => number,
   run: (call: Call, position: number) => Promise<void>,
 ): Promise<void> {
   let heldBytes = 0;
-  let running = 0;
+  const running: Promise<void>[] = [];
   let wake = (): void => undefined;
   const nextEnd = (): Promise<void> => new Promise((resolve) => (wake = resolve));
   let now = performance.now();
@@ -45,12 +45,13 @@ export async function runInWindow<Call>(
       bytes = weigh(call, now);
     }
     heldBytes += bytes;
-    running += 1;
-    void run(call, position).then(() => {
+    const release = (): void => {
       heldBytes -= bytes;
-      running -= 1;
       wake();
-    });
+    };
+    const ended = run(call, position);
+    ended.then(release, release);
+    running.push(ended);
   }
-  while (running > 0) await nextEnd();
+  await Promise.all(running);
 }
