@@ -61,6 +61,14 @@ export interface EtcdFixture {
   readonly replayed: Replayed;
 }
 
+export interface LogIdFixture extends Pick<EtcdFixture, 'keys'> {
+  readonly logId: string;
+  /** Its writes 2 and 3 have registered the brokers with those ids. */
+  readonly session: string;
+  /** The result of the write that was not acknowledged. */
+  readonly kept: unknown;
+}
+
 /** `commit` names the folder of its fixtures. */
 export function writeFixture(commit: string, name: string, fixture: FolderFixture | EtcdFixture): void {
   fs.mkdirSync(new URL(`${commit}/`, folder), { recursive: true });
