@@ -9,6 +9,7 @@ import { measureFencing } from './fencing.ts';
 import type { Figure } from './report/figure.ts';
 import { measureFloor } from './floor.ts';
 import { measureInterfaces } from './interfaces.ts';
+import { measureServed } from './served.ts';
 import { measureCycle } from './kafka/cycle.ts';
 import { measureBrokerFailover } from './kafka/failover.ts';
 import { measureFreshStart } from './kafka/fresh-start.ts';
@@ -73,6 +74,7 @@ export const questions: readonly Question[] = [
   { name: 'view', measure: measureView, seconds: 28, quickSeconds: 16 },
   { name: 'page', measure: measurePage, seconds: 42, quickSeconds: null },
   { name: 'interfaces', measure: measureInterfaces, seconds: 60, quickSeconds: null },
+  { name: 'served', measure: measureServed, seconds: 130, quickSeconds: null },
   { name: 'etcd', measure: measureEtcd, seconds: 260, quickSeconds: 60, uses: ['charts'] },
   { name: 'store-in-etcd', measure: measureStoreInEtcd, seconds: 90, quickSeconds: 55 },
   {
