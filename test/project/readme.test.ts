@@ -30,6 +30,7 @@ const folder = mkdtempSync(join(tmpdir(), 'conclave-pages-'));
 const RUN_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
   'actors/README.md': ['ts', 'ts', 'ts'],
   'src/docs/guides/drill-example.md': ['javascript'],
+  'src/docs/guides/serve.md': ['ts'],
 };
 
 /** Further pages about Kafka's brokers, its metadata and the benchmark. */

@@ -85,6 +85,12 @@ if (isInFull)
     }
   });
 
+recipes('test files that share one served cluster', async () => {
+  const flags = ['--test', '--test-reporter=tap', '--test-global-setup=./test/recipes/shared-cluster/setup.js'];
+  const { stdout } = await node(...flags, 'test/recipes/shared-cluster/*.test.js');
+  assert.match(stdout, /^# pass 2$/m);
+});
+
 recipes('chaos for a state machine of your own', async () => {
   const { stdout } = await node('--test', '--test-reporter=tap', 'test/recipes/chaos.test.js');
   assert.match(stdout, /^# pass 2$/m);
