@@ -1,13 +1,15 @@
 /** Reads the sequence diagram of a page. */
 import type { Locator, Page } from 'playwright-core';
 
-/** Only the rows in view exist, so it scrolls through the others. */
+/** Only the rows in view exist, so it scrolls. The diagram returns to its end until it has noticed the scroll. */
 const READ_ALL = `(async () => {
   const box = document.querySelector('.sequence-rows');
   const texts = [];
   for (let top = 0; top < box.scrollHeight; top += box.clientHeight) {
-    box.scrollTop = top;
-    await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
+    do {
+      box.scrollTop = top;
+      await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
+    } while (box.scrollTop > top);
     for (const row of box.querySelectorAll('.sequence-row'))
       texts[Math.round(row.offsetTop / row.offsetHeight)] = row.ariaLabel ?? row.textContent;
   }

@@ -2,6 +2,7 @@
 import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import type { DashboardNode, DashboardState } from '../../../service/live/dashboard-state.ts';
+import { Checkbox } from '../../components/fields.tsx';
 import { useKeptState } from '../../components/kept-state.ts';
 import { Panel } from '../../components/panel.tsx';
 import { Rows } from '../../components/rows.tsx';
@@ -59,19 +60,19 @@ function Diagram({ nodes }: { readonly nodes: readonly DashboardNode[] }): JSX.E
     setAtEnd(scrollTop + clientHeight >= scrollHeight - ROW_HEIGHT);
     setRowsAbove(Math.ceil(scrollTop / ROW_HEIGHT));
   };
-  const showEarlier = (): void => body.current?.lastElementChild?.scrollBy(0, (1 - ROWS_IN_VIEW) * ROW_HEIGHT);
+  const showEarlier = (): void => {
+    // A redraw before the scroll event would return to the end.
+    setAtEnd(false);
+    body.current?.lastElementChild?.scrollBy(0, (1 - ROWS_IN_VIEW) * ROW_HEIGHT);
+  };
   return (
     <div class="sequence">
       <div class="sequence-controls">
         <button type="button" onClick={() => setPaused(paused === null ? live : null)}>
           {paused === null ? 'Freeze diagram' : 'Follow messages'}
         </button>
-        <label>
-          <input type="checkbox" checked={withPreVotes} onChange={() => setPreVotes(!withPreVotes)} /> Pre-votes
-        </label>
-        <label>
-          <input type="checkbox" checked={withHeartbeats} onChange={() => setHeartbeats(!withHeartbeats)} /> Heartbeats
-        </label>
+        <Checkbox name="Pre-votes" isChecked={withPreVotes} onChange={setPreVotes} />
+        <Checkbox name="Heartbeats" isChecked={withHeartbeats} onChange={setHeartbeats} />
       </div>
       <LaneHeads lanes={lanes} />
       <button type="button" class="link sequence-earlier" disabled={rowsAbove === 0} onClick={showEarlier}>
