@@ -135,6 +135,7 @@ const parts = {
       'etcd/is-etcd',
       'definitions/calls/arguments',
       'definitions/calls/json-schemas',
+      'definitions/client/early-description',
       'definitions/calls/methods',
       'definitions/calls/results',
       'definitions/format',

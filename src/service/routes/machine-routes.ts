@@ -3,6 +3,7 @@ import { ClusterError } from '../../index.ts';
 import { readArgument } from '../../base/text/call-arguments.ts';
 import { uncounted } from '../../consensus/client/uncounted.ts';
 import { formatOf, notInVersion } from '../../definitions/calls/methods.ts';
+import { DESCRIBES_EARLY } from '../../definitions/client/early-description.ts';
 import type { Description } from '../../definitions/format.ts';
 import type { Step } from '../../definitions/state-pages.ts';
 import type { CommonParts } from '../parts.ts';
@@ -22,6 +23,9 @@ export function addMachineRoutes(app: RouteTable, parts: CommonParts): void {
   const { machine } = served;
   const calls = (): MachineCalls => machineCallsOf(parts);
   const findMissingVersion = createMissingVersionCheck(served);
+  // Otherwise the first command waits for a read, and so never reaches the log of a leader that is cut off.
+  if (served.cluster !== null && machine?.definition)
+    machine.runner.client(machine.definition, { [DESCRIBES_EARLY]: true } as object);
   app.get('/v1/calls', async (context) => context.json(await calls().list(context)));
   app.get('/v1/calls/openapi.json', async (context) => {
     const { callsDocument } = await import('../api/openapi.ts');
