@@ -59,7 +59,7 @@ jobs:
           "$python" -m pytest
       - name: The launcher for the JVM
         run: |
-          mvn --batch-mode org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file -Dfile="$(ls dist/packages/*.jar)"
+          mvn --batch-mode org.apache.maven.plugins:maven-install-plugin:3.2.0:install-file -Dfile="$(ls dist/packages/*.jar)"
           mvn --batch-mode --file test/recipes/junit/pom.xml test
           mvn --batch-mode --file test/recipes/java/pom.xml test
       - name: The launcher for Go

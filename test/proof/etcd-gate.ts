@@ -5,7 +5,7 @@ import type { Gate } from './gate.ts';
 import { markedFiles, runTests } from './run-tests.ts';
 
 /** Debian's etcd is past its end of life. Supported releases differ in their permissions, alarms and responses. */
-const ETCD = { module: 'go.etcd.io/etcd/server/v3', version: 'v3.6.17' };
+const ETCD = { module: 'go.etcd.io/etcd/server/v3', version: 'v3.7.5' };
 
 export const gate: Gate = async (options) => {
   options.progress('etcd is being built');

@@ -105,7 +105,7 @@ test('Go: the recipe and the launcher', async () => {
 
 test('the JVM: the recipe for JUnit, the launcher with two forks, and the recipe for Spring Boot', async () => {
   if (lacks('mvn', 'a recipe')) return;
-  const install = `org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file -Dfile=${await packed('jar')}`;
+  const install = `org.apache.maven.plugins:maven-install-plugin:3.2.0:install-file -Dfile=${await packed('jar')}`;
   const variables = [
     `XDG_CACHE_HOME=${here().folder}/cache`,
     'JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',

@@ -182,7 +182,7 @@
           <dependency>
             <groupId>com.puppycrawl.tools</groupId>
             <artifactId>checkstyle</artifactId>
-            <version>14.4.0</version>
+            <version>14.6.0</version>
           </dependency>
         </dependencies>
       </plugin>

@@ -35,7 +35,7 @@ const CLIENTS: Readonly<Record<string, () => Promise<Words>>> = {
   },
   async franz() {
     const others = [
-      'github.com/twmb/franz-go/pkg/sr v1.9.0',
+      'github.com/twmb/franz-go/pkg/sr v1.10.1',
       'github.com/hamba/avro/v2 v2.31.0',
       'google.golang.org/protobuf v1.36.12',
     ];
