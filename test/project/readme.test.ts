@@ -17,7 +17,7 @@ import * as assert from 'uvu/assert';
 import '../../src/base/platform/build-if-stale.ts';
 import { must } from '../../src/base/errors/assert.ts';
 import { isInFull } from '../support/in-full.ts';
-import { readCodeBlocks, readPages, readSharedFiles } from '../support/project/pages.ts';
+import { callsService, readCodeBlocks, readPages, readSharedFiles } from '../support/project/pages.ts';
 import { readProjectFile, repositoryRoot } from '../support/project/repository.ts';
 import { withMarkedResults, wrongResults } from '../support/project/stated-results.ts';
 
@@ -30,7 +30,6 @@ const folder = mkdtempSync(join(tmpdir(), 'conclave-pages-'));
 const RUN_ELSEWHERE: Readonly<Record<string, readonly string[]>> = {
   'actors/README.md': ['ts', 'ts', 'ts'],
   'src/docs/guides/drill-example.md': ['javascript'],
-  'src/docs/guides/serve.md': ['ts'],
 };
 
 /** Further pages about Kafka's brokers, its metadata and the benchmark. */
@@ -92,10 +91,12 @@ for (const { path, blocks } of pages) {
   const languages = RUN_ELSEWHERE[path]?.includes('ts') === true ? ['js'] : ['js', 'ts'];
   // `typescript-pages.test.ts` runs a file that its page passes to the compiler, as the previous release's pages do.
   const compiled = shell.flatMap((code) => code.match(/^npx tsc .*/gm) ?? []).flatMap((line) => line.split(' '));
-  const programs = (isInFull || !ONLY_IN_FULL.test(path) ? blocks : []).filter(
-    ({ language, quotes, file }) =>
-      languages.includes(language) && quotes !== 'part of recipe' && !compiled.includes(file ?? ''),
-  );
+  const programs = (isInFull || !ONLY_IN_FULL.test(path) ? blocks : [])
+    .filter((block) => !callsService(block))
+    .filter(
+      ({ language, quotes, file }) =>
+        languages.includes(language) && quotes !== 'part of recipe' && !compiled.includes(file ?? ''),
+    );
   for (const [at, { code, line, language, file }] of programs.entries()) {
     // The run of its tests twice, below, has the same checks.
     if (!isInFull && DECLARES_TEST.test(code)) continue;

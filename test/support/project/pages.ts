@@ -68,3 +68,8 @@ export function readSharedFiles(): Record<string, string> {
     blocks.flatMap(({ file, code }) => (file !== null && /^(bank|tsconfig)\./.test(file) ? [[file, code]] : [])),
   );
 }
+
+/** Such a program needs a running service, so `remote/guide.test.ts` runs it. */
+export function callsService({ code }: CodeBlock): boolean {
+  return code.includes("await connect('http://127.0.0.1:7400')");
+}
