@@ -9,9 +9,10 @@ export function withExactNumbers(given: unknown): unknown {
   if (text === undefined) return given;
   return JSON.parse(withinLimits(text), (_, value: unknown, { source = '' }: { source?: string } = {}) => {
     if (typeof value !== 'number') return value;
-    const held = Number.isInteger(value) ? String(BigInt(value)) : String(value);
     if (/^-?\d{16,300}$/.test(source)) return BigInt(source);
-    return significantDigits(source) === significantDigits(held) ? value : new Numeral(source);
+    // The text of a large double lacks its last digits.
+    const held = Number.isInteger(value) && !Number.isSafeInteger(value) ? BigInt(value) : value;
+    return significantDigits(source) === significantDigits(String(held)) ? held : new Numeral(source);
   });
 }
 

@@ -5,6 +5,7 @@ import type { AvroType } from './types.ts';
 /** Longer decimals stay bytes, since formatting takes superlinear time in the number of digits. */
 const MAX_BYTES = 128;
 const MAX_DIGITS = 300;
+const DECIMAL = /^(-?)(\d{1,300})(?:\.(\d+))?(?:e([+-]?\d{1,3}))?$/i;
 
 /** The digits after the point. Null: the type is not a decimal. */
 export function scaleOf({ properties }: AvroType): number | null {
@@ -37,13 +38,20 @@ export function decimalText(bytes: Buffer, scale: number): string | null {
 /** Returns null if the text is not a decimal, or has more digits than the type. */
 export function decimalBytes(text: string, scale: number, type: AvroType): Buffer | null {
   const size = 'size' in type ? type.size : null;
-  const [, before, after = ''] = /^(-?\d{1,300})(?:\.(\d+))?$/.exec(text) ?? [];
-  if (before === undefined || /[^0]/.test(after.slice(scale))) return null;
-  const whole = BigInt(before + after.slice(0, scale).padEnd(scale, '0'));
-  if (String(whole).replace('-', '').length > precisionOf(type)) return null;
+  const whole = unscaledValue(text, scale);
+  if (whole === null || String(whole).replace('-', '').length > precisionOf(type)) return null;
   let length = size ?? 1;
   while (size === null && BigInt.asIntN(8 * length, whole) !== whole) length += 1;
   if (length > MAX_BYTES || BigInt.asIntN(8 * length, whole) !== whole) return null;
   const digits = BigInt.asUintN(8 * length, whole).toString(16);
   return Buffer.from(digits.padStart(2 * length, '0'), 'hex');
+}
+
+/** Null if digits would be lost. The text may have an exponent, as that of the number 0.00000001 has. */
+function unscaledValue(text: string, scale: number): bigint | null {
+  const [, sign = '', before, after = '', exponent = '0'] = DECIMAL.exec(text) ?? [];
+  if (before === undefined) return null;
+  const end = Math.max(0, before.length + Number(exponent) + scale);
+  const digits = (before + after).padEnd(end, '0');
+  return /[^0]/.test(digits.slice(end)) ? null : BigInt(`${sign}0${digits.slice(0, end)}`);
 }
