@@ -22,6 +22,18 @@ export function checkTimers(definition: AnyDefinition): void {
     checkName(name, definition);
     checkFunctions(name, timer);
   }
+  checkCommandNames(definition);
+}
+
+/** A timer's entry that the upgrade has overtaken would run that command, without a check of `due`. */
+function checkCommandNames(definition: AnyDefinition): void {
+  for (const former of versionsOf(definition)) {
+    const name = timerNamesOf(former).find((each) => Object.hasOwn(definition.commands, each));
+    if (name !== undefined)
+      throw invalid(
+        `The command "${name}" has the name of a timer of version ${versionOf(former)}. Rename the command.`,
+      );
+  }
 }
 
 /** The log could not tell a run from a command, and would refuse that command's retries after the upgrade. */

@@ -217,6 +217,7 @@ test('a wrong option is refused with its remedy', () => {
     [{ timers: { set: SOUND } }, /both a timer and a command/],
     [next, /previous has the timer "end".*timers: \{\}/],
     [{ ...next, commands: {}, timers: { set: SOUND } }, /name of a command of version 1/],
+    [{ ...next, commands: { end: () => undefined }, timers: {} }, /name of a timer of version 1/],
   ] as const)
     assert.throws(() => defineStateMachine({ ...base, ...(options as object) }), message);
   assert.equal(defineStateMachine({ ...base, ...next, timers: {} }).timers, {});
