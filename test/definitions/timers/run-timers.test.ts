@@ -38,6 +38,20 @@ test('it runs the earliest timer first, until none is due, and each deadline onc
     assert.equal(times, ['10 at 30', '20 at 30', '30 at 30', '50 at 60']);
   }));
 
+test('a status calls due() only if the log has grown', () =>
+  withCluster('status', OFF, async (cluster) => {
+    const client = cluster.client(alarms, { now: 0 });
+    const dueAt = async () => (await cluster.status()).timers?.[0]?.dueAt;
+    const handlers = async () => (await cluster.metrics({ metadata: false })).nodes[0]?.store?.handlers;
+    await client.set('ring', 10);
+    assert.is(await dueAt(), 10);
+    const before = await handlers();
+    assert.is(await dueAt(), 10);
+    assert.equal(await handlers(), before);
+    await client.set('ring', 20);
+    assert.is(await dueAt(), 20);
+  }));
+
 test('it rejects for a stuck timer, and goes on once the cause is gone', () =>
   withCluster('stuck', OFF, async (cluster) => {
     const client = cluster.client(alarms, { now: 0 });
