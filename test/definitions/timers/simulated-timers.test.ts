@@ -102,6 +102,20 @@ test('a stuck timer fails the run', () => {
   }
 });
 
+test('an upgrade can add a timer, or remove it', async () => {
+  const timed = seats();
+  const { name, state, args, commands, timers } = timed;
+  const base = { name, state, args, commands };
+  for (const stateMachine of [
+    defineStateMachine({ ...base, version: 2, previous: defineStateMachine({ ...base, version: 1 }), timers }),
+    defineStateMachine({ ...base, version: 2, previous: timed, timers: {} }),
+  ]) {
+    const report = await withWarnings(() => simulate({ stateMachine, invariants, fromPrevious: true, seeds: 1 }));
+    assert.is(report.failure?.message, undefined);
+    assert.is(Number(report.commands?.['expire']?.successes) > 0, 'expire' in stateMachine.timers);
+  }
+});
+
 test('a timer that has never run gets a warning', async () => {
   const { failure, warnings } = await withWarnings(() =>
     simulate({ stateMachine: seats({ due: () => new Date('9999-12-31') }), seeds: 1 }),
