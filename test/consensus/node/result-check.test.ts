@@ -15,6 +15,7 @@ import { TimedShell } from './timed-shell.ts';
 
 const test = suite('results in a shared log');
 const session = 's'.repeat(16);
+const MANY = 2 ** 17 + 1;
 const commandIn = (entry: Uint8Array): string => Buffer.from(entry).toString();
 
 /** Applies the entries from index 1 on. Returns what the process publishes, and the difference that it finds. */
@@ -123,23 +124,29 @@ test('a state awaits the hashes of its own results only, and an overdue one is s
 });
 
 test('the entries of a writer without hashes are forgotten only once they are settled', () => {
-  const check = applyBytes(2 ** 17 + 1);
+  const check = applyBytes(MANY);
   assert.is(check.comparedIndex, 0);
   check.stopAwaiting(2 ** 16);
   check.applied([], [], () => null);
   assert.equal([check.isUncompared(2 ** 16), check.comparedIndex, check.isConfirmed], [false, 2 ** 16, false]);
 });
 
-test('the engine gets the hashes of many uncompared entries, although no result waits for them', () => {
-  const many = 2 ** 17 + 1;
+/** A store on etcd applies more entries than it keeps, and gets no hash for them. Returns its messages to the engine. */
+function applyMany(check: ResultCheck) {
   const shell = new TimedShell();
-  const check = new ResultCheck({ definition: undefined });
-  const results = Array.from({ length: many }, (_, place) => ({ session, sequence: 1, index: place + 1, result: 'a' }));
+  const results = Array.from({ length: MANY }, (_, place) => ({ session, sequence: 1, index: place + 1, result: 'a' }));
   onEtcd({ shell, check } as never).applied({ runs: [], entries: hashEntries([], results, undefined), isOwn: false });
-  assert.equal(
-    shell.posted.map((each) => each.kind === 'ownHashes' && [each.hashes.length, each.isForReads]),
-    [[many, true]],
-  );
+  return shell.posted.map((each) => each.kind === 'ownHashes' && [each.hashes.length, each.isForReads]);
+}
+
+test('the engine gets the hashes of many uncompared entries, although no result waits for them', () => {
+  assert.equal(applyMany(new ResultCheck({ definition: undefined })), [[MANY, true]]);
+});
+
+test('a diverged store neither publishes nor keeps the hashes of many uncompared entries', () => {
+  const check = new ResultCheck({ definition: undefined });
+  check.report({ kind: 'entry', index: 1, command: null });
+  assert.equal([applyMany(check), check.listUncompared().length, check.comparedIndex], [[], 0, 0]);
 });
 
 test.run();
