@@ -120,6 +120,7 @@ test('an older snapshot lacks the declaration, so it gets only a warning', () =>
     assert.match(outcomeOf(snapshot, define({ a: wide })), /^warned: .*state\.a keeps the type Uint8Array/);
     for (const a of [narrow, null]) assert.is(outcomeOf(snapshot, define({ a })), '');
   }
+  assert.is(outcomeOf(asOf400({ a: new Map() }), define({ a: 0 })), '', 'a command has stored the collection');
   assert.match(outcomeOf(asOf400({ a: narrow }), define({ a: new Map() })), /^refused/);
 });
 

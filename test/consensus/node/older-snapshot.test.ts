@@ -31,6 +31,12 @@ test('the host drops the results of the former state, and those of the new one w
   );
 });
 
+test('no hash of the former state is published later', () => {
+  const driven = new DrivenStore(SHARED).commit('+xbc', { answer: false });
+  loadOlder(driven);
+  assert.equal(driven.commit('bc').published.hashes, new DrivenStore(SHARED).commit('+abc').published.hashes.slice(1));
+});
+
 test('a requested snapshot is taken again, and nothing of the former one is uploaded', async () => {
   const driven = new DrivenStore(SHARED).commit('+xbc');
   const { store } = driven;

@@ -131,7 +131,7 @@ test('the entries of a writer without hashes are forgotten only once they are se
   assert.equal([check.isUncompared(2 ** 16), check.comparedIndex, check.isConfirmed], [false, 2 ** 16, false]);
 });
 
-/** A store on etcd applies more entries than it keeps, and gets no hash for them. Returns its messages to the engine. */
+/** A store on etcd applies more entries than it keeps, and gets no hashes. Returns its messages to the engine. */
 function applyMany(check: ResultCheck) {
   const shell = new TimedShell();
   const results = Array.from({ length: MANY }, (_, place) => ({ session, sequence: 1, index: place + 1, result: 'a' }));

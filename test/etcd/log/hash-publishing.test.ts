@@ -268,6 +268,17 @@ test('a later difference releases no result whose hash was trimmed', () => {
   assert.equal([releasedBy(other), other.toStore('hashDiffers').length], [1, 1]);
 });
 
+test('a full etcd releases no read whose hash was trimmed', () => {
+  const { prefix, one, other } = start();
+  other.isWatchLate = true;
+  send(one, hashesOf(22, 33));
+  saveSnapshot(prefix, one);
+  prefix.etcd.isFull = true;
+  send(other, hashesOf(0, 0), true);
+  prefix.wait();
+  assert.equal([other.toHost('hashesRefused'), releasedBy(other), other.toStore('snapshotWrite').length], [[], 1, 1]);
+});
+
 test('reads continue behind a write whose hash etcd refuses', () => {
   const { prefix, other } = start();
   prefix.etcd.isFull = true;
