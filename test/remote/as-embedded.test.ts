@@ -10,7 +10,7 @@ import { STORE_METHODS, type StoreMethod } from '../../src/remote/store-methods.
 import { serve } from '../../src/service/serve.ts';
 import { withCluster } from '../support/clusters.ts';
 import { onEtcd } from '../support/etcd/stores-in-etcd.ts';
-import { journal } from './journal-machine.ts';
+import { journal } from '../support/machines/journal-machine.ts';
 import { JOURNAL, PATIENT, withJournal, withStore } from './served.ts';
 
 const test = suite('connect() and an embedded cluster');

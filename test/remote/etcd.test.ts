@@ -10,7 +10,7 @@ import { serve } from '../../src/service/serve.ts';
 import { eventually } from '../support/deadline.ts';
 import { startRelay } from '../support/etcd/relay.ts';
 import { onEtcd } from '../support/etcd/stores-in-etcd.ts';
-import { journal, journalMachine, journalV2 } from './journal-machine.ts';
+import { journal, journalMachine, journalV2 } from '../support/machines/journal-machine.ts';
 import { failureOf, numbers } from './served.ts';
 
 const test = suite('connect() on etcd');

@@ -17,7 +17,7 @@ import { onEtcd } from '../support/etcd/stores-in-etcd.ts';
 import { isInFull } from '../support/in-full.ts';
 import { withDataDir } from '../support/storage/data-dirs.ts';
 import { FAULTS, startProxy } from './faulty-proxy.ts';
-import { journal, journalMachine } from './journal-machine.ts';
+import { journal, journalMachine } from '../support/machines/journal-machine.ts';
 import { numbers } from './served.ts';
 
 const test = suite('connect() under faults');

@@ -17,7 +17,7 @@ import { eventually } from '../support/deadline.ts';
 import { asOneTest, runAsTest, withTestStore } from '../support/fixtures.ts';
 import { ask } from '../support/service/service.ts';
 import { warningsOf } from '../support/warnings.ts';
-import { journal } from './journal-machine.ts';
+import { journal } from '../support/machines/journal-machine.ts';
 import { failureOf, JOURNAL, numbers, withJournal, withStore } from './served.ts';
 
 const test = suite('the service has the last word');

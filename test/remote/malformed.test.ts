@@ -13,7 +13,7 @@ import { BATCH_PATH, KINDS, Mark } from '../../src/remote/wire.ts';
 import { readArguments } from '../../src/service/batches/read-batch.ts';
 import { runsOf } from '../support/in-full.ts';
 import { ask } from '../support/service/service.ts';
-import { journal } from './journal-machine.ts';
+import { journal } from '../support/machines/journal-machine.ts';
 import { withJournal, withStore, type Served } from './served.ts';
 
 const test = suite('malformed batches');

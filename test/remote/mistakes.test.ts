@@ -10,7 +10,7 @@ import * as assert from 'uvu/assert';
 import { defineStateMachine } from '../../src/definitions/state-machine.ts';
 import { connect, type ClusterError } from '../../src/index.ts';
 import { assertShort } from '../support/short-errors.ts';
-import { journal } from './journal-machine.ts';
+import { journal } from '../support/machines/journal-machine.ts';
 import { failureOf, withJournal, withStore } from './served.ts';
 
 const test = suite('mistakes with connect()');

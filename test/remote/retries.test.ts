@@ -15,7 +15,7 @@ import { eventually } from '../support/deadline.ts';
 import { pause } from '../support/runtime/pause.ts';
 import { withDataDir } from '../support/storage/data-dirs.ts';
 import { FAULTS, startProxy, type Fault, type FaultyProxy } from './faulty-proxy.ts';
-import { journal } from './journal-machine.ts';
+import { journal } from '../support/machines/journal-machine.ts';
 import { failureOf, JOURNAL, numbers, withJournal } from './served.ts';
 
 const test = suite('retries of connect()');

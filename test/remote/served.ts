@@ -3,7 +3,7 @@ import type { ClusterError, Cluster, ClusterOptions, RemoteCluster, RemoteOption
 import { connect } from '../../src/index.ts';
 import { withCluster } from '../support/clusters.ts';
 import { withService } from '../support/service/service.ts';
-import { journal, journalMachine } from './journal-machine.ts';
+import { journal, journalMachine } from '../support/machines/journal-machine.ts';
 
 export const PATIENT = { nodes: 1, proposalTimeoutMs: 60_000, brokerSessionTimeoutMs: 600_000 };
 export const JOURNAL = { ...PATIENT, stateMachine: journalMachine };

@@ -12,7 +12,7 @@ import { registerBrokers, withCluster } from '../support/clusters.ts';
 import { eventually } from '../support/deadline.ts';
 import { withDataDir } from '../support/storage/data-dirs.ts';
 import { startProxy } from './faulty-proxy.ts';
-import { journal } from './journal-machine.ts';
+import { journal } from '../support/machines/journal-machine.ts';
 import { failureOf, numbers, PATIENT, withJournal, withStore } from './served.ts';
 
 const test = suite('watches of connect()');

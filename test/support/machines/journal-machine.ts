@@ -1,7 +1,7 @@
 /** A definition in which every effect and its order can be seen. `?v2` in its URL selects the second version. */
 import assert from 'node:assert/strict';
 import { z } from 'zod';
-import { defineStateMachine } from '../../src/definitions/state-machine.ts';
+import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
 
 const sleep = (ms: number): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 let slowRuns = 0;
