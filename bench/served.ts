@@ -15,6 +15,8 @@ import { ServerProcesses } from './peers/server-processes.ts';
 import type { Figure } from './report/figure.ts';
 
 const COMMAND = fileURLToPath(builtFile('src/cli/main.js'));
+/** It replaces one in the environment. */
+const TOKEN = randomUUID();
 const CLIENTS = [1, 256];
 const RECORDS = 1_000;
 const SIDES = { remote: 'connect()', json: 'the JSON route', embedded: 'the embedded client' } as const;
@@ -33,8 +35,8 @@ export function measureServed({ quick }: { readonly quick: boolean }): Promise<F
       '--listen',
       address,
     ];
-    servers.start(process.execPath, [COMMAND, 'up', ...flags], { CONCLAVE_TOKEN: '', CONCLAVE_CALL_TOKEN: '' });
-    await using served = await servers.whenReady(() => connect(url));
+    servers.start(process.execPath, [COMMAND, 'up', ...flags], { CONCLAVE_TOKEN: TOKEN });
+    await using served = await servers.whenReady(() => connect(url, { token: TOKEN }));
     await using cluster = await startCluster({ stateMachine: jobsMachine, dataDir: join(folder, 'embedded') });
     const remote = served.client(jobs);
     const embedded = cluster.client(jobs);
@@ -72,7 +74,8 @@ async function compare(kind: string, quick: boolean, calls: Record<Side, () => P
 }
 
 async function post(url: string, name: string, body: object): Promise<void> {
-  const request = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) };
+  const headers = { 'Content-Type': 'application/json', Authorization: `Bearer ${TOKEN}` };
+  const request = { method: 'POST', headers, body: JSON.stringify(body) };
   const response = await fetch(`${url}/v1/calls/${name}`, request);
   const result: unknown = await response.json();
   if (!response.ok) throw new Error(`${name} failed: ${JSON.stringify(result)}`);
