@@ -1,7 +1,7 @@
 /** The store of a served cluster. The service checks the arguments, and all options that the client does not need. */
 import { invalid } from '../base/errors/errors.ts';
 import { isObject } from '../base/input/objects.ts';
-import { readCallArguments, readWatchOptions, unreadable } from '../consensus/client/options.ts';
+import { readCallArguments, readWatchOptions } from '../consensus/client/options.ts';
 import { stopped } from '../consensus/client/outcomes.ts';
 import { decodeValue } from '../definitions/format.ts';
 import { isControllerRequest } from '../metadata/controller-requests.ts';
@@ -9,7 +9,7 @@ import type { RemoteStore } from './public-types.ts';
 import { encodeCall } from './encode-call.ts';
 import type { CallRequest } from './remote-call.ts';
 import type { RemoteCalls } from './remote-calls.ts';
-import { fromWireError } from './remote-errors.ts';
+import { fromWireError, rejectAtCaller } from './remote-errors.ts';
 import { kindOfStoreCall, STORE_METHODS, type StoreMethod } from './store-methods.ts';
 import { watchStore } from './store-watch.ts';
 import type { WireError } from './wire.ts';
@@ -38,7 +38,7 @@ export function createRemoteStore(calls: RemoteCalls, timeoutMs: number): Remote
       try {
         return calls.call(toRequest(name, args, timeoutMs), closed);
       } catch (thrown) {
-        return Promise.reject(unreadable(thrown));
+        return rejectAtCaller(thrown);
       }
     };
   }

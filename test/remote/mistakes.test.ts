@@ -101,6 +101,8 @@ test('another definition, and what only an embedded cluster has', async () => {
       await assertFails(call(), 'InvalidArgument', /for the state machine "shop", but "journal" is running/);
     await assertFails(remote.store().listBrokers(), 'InvalidArgument', /runs the state machine "journal"/);
     await assertFails(remote.store().watch()[Symbol.asyncIterator]().next(), 'InvalidArgument', /"journal"/);
+    const { stack } = await failureOf(remote.client(journal).keep(() => 1));
+    assert.match(String(stack?.split('\n')[1]), 'mistakes.test.ts');
     assert.throws(() => remote.client(journal, { now: 0 } as never), /Unknown option "now"/);
     assert.throws(() => remote.client({} as never), /takes the result of defineStateMachine/);
   });
