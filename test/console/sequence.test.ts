@@ -70,6 +70,12 @@ test('one response acknowledges several appends, also in a row above a mark, bel
   ]);
 });
 
+test('a response acknowledges no append beyond its index', () => {
+  assert.equal(rowsOf(append(2, 1), append(2, 2), response(2, 2)), [
+    '1→2 appendEntries, term 2: 2 sent, 1 acknowledged',
+  ]);
+});
+
 test('no message moves above a mark, a loss between its nodes, or a snapshot', () => {
   const snapshot = message(1, 2, { kind: 'installSnapshot' });
   for (const between of [append(2, 1, true), snapshot, { at: 0, kind: 'paused', node: 3 } as const])

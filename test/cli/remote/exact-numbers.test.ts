@@ -56,6 +56,15 @@ test('under a JSON Schema, every spelling is stored and shown, and a program sti
   assert.equal(message?.value, { b: 1, 2: [100, 12_345_678_901_234_567_890n] });
 });
 
+test('so is that of a message whose header names the schema', async () => {
+  const name = await register('JSON', {});
+  const { guid } = (await askRegistry(cluster, `GET /subjects/${name}/versions/1`)) as { guid: string };
+  const headers = { __value_schema_id: Buffer.from(`01${guid.replaceAll('-', '')}`, 'hex') };
+  await cluster.topic(name).send({ value: '[1.10, 2]', headers });
+  const listed = await ask(service, `GET /v1/topics/${name}/messages?as=schema`);
+  assert.is((listed.body as [{ decoded: { json: string } }])[0].decoded.json, '[1.10,2]');
+});
+
 test('a JSON Schema does not take a long fraction for an integer', async () => {
   const integer = await register('JSON', { type: 'integer' });
   assert.match(await roundTrip(integer, '1.000000000000000001'), 'does not fit');

@@ -7,6 +7,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LinkWatches } from '../../../src/cluster/link-watches.ts';
 import { describeLinkItem } from '../../../src/consensus/transport/link-item-text.ts';
+import type { FaultItem } from '../../../src/consensus/transport/link-items.ts';
 import type { LinkItem } from '../../../src/index.ts';
 import { startCommand } from '../../support/cli/command.ts';
 import { withCluster } from '../../support/clusters.ts';
@@ -131,6 +132,21 @@ test('a stream of raft has no heartbeats, even while another stream has them', (
       await cluster.node(3).kill();
       await eventually(() => plain.of<LinkItem>('raft').map(describeLinkItem).includes('node 3 is stopped'), 'the end');
       assert.not.ok(has(plain, 'heartbeat'));
+    }),
+  ));
+
+test('only a stream has the faults, and it names the direction of a cut', () =>
+  withCluster('faults', PATIENT, (cluster) =>
+    withService(cluster, {}, async (service) => {
+      const watch = cluster.watchLinks();
+      const events = await Events.open(service, '?include=raft');
+      await cluster.link(1, 2).cut({ from: 2 });
+      await cluster.link(1, 2).heal();
+      await cluster.node(3).kill();
+      await eventually(() => events.of('fault').length === 2, 'the faults');
+      assert.equal(events.of<FaultItem>('fault').map(describeLinkItem), ['link 2→1 is cut', 'link 1–2 is healed']);
+      const lines = (await readUntil(watch, 'node 3 is stopped')).map(describeLinkItem);
+      assert.not.match(lines.join('\n'), /^link/m);
     }),
   ));
 

@@ -67,6 +67,20 @@ test('a stuck timer is named once, is tried with pauses, and leaves the others a
   assert.match(warnings[0] ?? '', 'The timer "ring" is stuck');
 });
 
+test('a timer that has recovered gets another warning for its next problem', () =>
+  warningsOf((warnings) =>
+    withCluster('stuck again', OPTIONS, async (cluster) => {
+      const client = cluster.client(alarms);
+      for (const count of [1, 2]) {
+        await client.makeMistake('throws');
+        await client.set('ring', 0);
+        await eventually(() => warnings.length === count, 'a warning');
+        await client.set('ring');
+        await eventually(async () => (await ringStatus(cluster))?.problem === undefined, 'the problem to end');
+      }
+    }),
+  ).then(() => undefined));
+
 for (const [mistake, effect] of [
   ['crashes', 'crashed'],
   ['blocks', 'blocked'],

@@ -1,9 +1,11 @@
 /** The timers of one replica: the rule for their entries, their pauses and problems, and the checks of the option. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { DEFINED } from '../../../src/consensus/state-machine/state-machine.ts';
 import type { Replica } from '../../../src/definitions/definition.ts';
 import { wrapGlobals } from '../../../src/definitions/entry-globals.ts';
 import { BuiltInQuery, encodeCall, encodeFirstEntry, type Outcome } from '../../../src/definitions/format.ts';
+import { DefinedReplica } from '../../../src/definitions/replica.ts';
 import { defineStateMachine, type Timer } from '../../../src/definitions/state-machine.ts';
 import { describeProblem, type TimerReading } from '../../../src/definitions/timers/readings.ts';
 import { NOT_DUE } from '../../../src/definitions/timers/replica-timers.ts';
@@ -195,6 +197,15 @@ test('a timer that the log has not recorded waits, and a removed one is left out
   const unrecorded = after(first, encodeFirstEntry(defineStateMachine(base)));
   assert.is(read(unrecorded, 'end').problem, undefined);
   assert.match(read(unrecorded, 'end', true).problem ?? '', 'Call upgrade()');
+});
+
+test('an upgrade ends the problem of a due() that it has corrected', () => {
+  const previous = defineStateMachine({ ...base, version: 1, timers: { end: { ...SOUND, due: () => Date.now() } } });
+  const replica = new DefinedReplica(defineStateMachine({ ...base, version: 2, previous, timers: { end: SOUND } }));
+  replica.apply(encodeFirstEntry(previous), { index: 1, term: 1 });
+  assert.match(read(replica, 'end').problem ?? '', 'depends on the clock');
+  replica.apply(replica[DEFINED].prepareUpgrade(true, 0) ?? new Uint8Array(), { index: 2, term: 1 });
+  assert.is(read(replica, 'end').problem, undefined);
 });
 
 test('the replay of a removed timer names it', () => {

@@ -1,4 +1,5 @@
 /** How the host paces its readings of the timers, and its entries. */
+import { mock } from 'node:test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { TimerCalls } from '../../../src/definitions/client/timers/timer-calls.ts';
@@ -6,6 +7,7 @@ import { TimerLoop } from '../../../src/definitions/client/timers/timer-loop.ts'
 import { eventually } from '../../support/deadline.ts';
 
 const test = suite('the loop of the timers');
+const DAY_MS = 86_400_000;
 
 /** The time between the first two readings of an overdue timer, each of which has taken 25 ms of CPU time. */
 async function pauseBetweenReadings(calls: Pick<TimerCalls, 'propose' | 'awaitEntry'>): Promise<number> {
@@ -38,6 +40,32 @@ test('and also while the entries are refused', async () => {
   });
   // Node's timers can fire a little early.
   assert.ok(pauseMs >= 18 * 25, `${pauseMs} ms`);
+});
+
+test('a timer runs once the clock has jumped beyond its time', async () => {
+  const dueAt = Date.now() + DAY_MS;
+  const propose = mock.fn(() => Promise.resolve(true));
+  const onReading = mock.fn();
+  const loop = new TimerLoop({
+    calls: {
+      read: () => Promise.resolve({ index: 1, timers: [{ name: 'daily', dueAt, pauseMs: 0, cpuMs: 0 }] }),
+      awaitEntry: () => new Promise(() => undefined),
+      abortReads: () => undefined,
+      propose,
+    },
+    mayPropose: () => Promise.resolve(true),
+    onReading,
+  });
+  try {
+    await eventually(() => onReading.mock.callCount() > 0, 'a reading');
+    assert.is(propose.mock.callCount(), 0);
+    const realNow = Date.now;
+    mock.method(Date, 'now', () => realNow() + DAY_MS);
+    await eventually(() => propose.mock.callCount() > 0, 'an entry');
+  } finally {
+    mock.restoreAll();
+    await loop.stop();
+  }
 });
 
 test.run();
