@@ -2,6 +2,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Caller } from '../../src/consensus/client/call-sites.ts';
+import { Delivery } from '../../src/remote/delivery.ts';
+import type { Endpoints } from '../../src/remote/endpoints.ts';
 import { Lanes } from '../../src/remote/lanes.ts';
 import { RemoteCall } from '../../src/remote/remote-call.ts';
 import { RemoteSession } from '../../src/remote/remote-session.ts';
@@ -66,6 +68,21 @@ test("a write with the user's request id is not repeated once the log may have f
     calls.map(({ deadline }) => deadline),
     [9 * 60_000, HOUR_MS],
   );
+});
+
+test('an overdue write is not repeated, even before the timer of its deadline has fired', async () => {
+  const call = createCall('write', '', 'own');
+  call.send(null, 'log', performance.now() - HOUR_MS);
+  call.interrupt = (cause) => call.delivery?.remove(call, cause);
+  const sent: number[] = [];
+  const send: Endpoints['send'] = (request) => {
+    if (sent.push(request.makeBatch().calls.length) === 2) call.interrupt('Aborted');
+    return Promise.resolve({ problem: 'The connection has broken.', mayHaveRun: true });
+  };
+  const endpoints = { log: 'log', turn: 0, send, moveOn: () => undefined } as unknown as Endpoints;
+  const ignore = () => undefined;
+  await new Delivery({ endpoints, session: null, settle: ignore, fail: ignore, watchDeadline: ignore }, [call]).run();
+  assert.equal(sent, [1, 0]);
 });
 
 test('a session acknowledges after 64 results, a mebibyte or a second, but no unknown outcome', () => {
