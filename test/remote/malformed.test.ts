@@ -14,7 +14,7 @@ import { readArguments } from '../../src/service/batches/read-batch.ts';
 import { runsOf } from '../support/in-full.ts';
 import { ask } from '../support/service/service.ts';
 import { journal } from '../support/machines/journal-machine.ts';
-import { withJournal, withStore, type Served } from './served.ts';
+import { numbers, withJournal, withStore, type Served } from './served.ts';
 
 const test = suite('malformed batches');
 
@@ -135,5 +135,18 @@ test("no batch can acknowledge the service's own session, or write without an id
     assert.is(await statusOf({ session: remote, acknowledged: 1 }), 400);
     assert.is(await statusOf({ calls: [['append', '=["line"]', 1_000]] }), 400);
   }));
+
+test('a long name is not repeated in the line of each call', async () => {
+  const check = async ({ cluster, url }: Served): Promise<void> => {
+    const log = await servedLogOf(cluster).readId();
+    const calls = numbers(100).map(() => ['count', '=[]', 1_000]);
+    const body = { log, machine: 'x'.repeat(100_000), kind: 'read', calls };
+    const { text } = await ask({ url }, `POST ${BATCH_PATH}`, { body });
+    assert.ok(text.length < 100 * 500, `${text.length} characters`);
+    assert.match(text, 'This client is for the state machine');
+  };
+  await withJournal({}, check);
+  await withStore({}, check);
+});
 
 test.run();

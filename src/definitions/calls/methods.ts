@@ -10,6 +10,9 @@ import type { Description, Format } from '../format.ts';
  */
 export const FORMAT = Symbol.for('conclave.format');
 
+/** A remote caller chooses a name, and each call of its batch repeats the refusal. */
+export const MAX_SHOWN_NAME = 100;
+
 export function isDefinition(value: unknown): value is StateMachineDefinition {
   return typeof value === 'function' && FORMAT in value;
 }
@@ -59,7 +62,7 @@ export function createMethods(handlers: object, call: (name: string, args: unkno
 /** The refusal of a client with another definition. `running` is null for Kafka's metadata. */
 export function otherDefinition(wanted: string, running: string | null): string {
   const other = running === null ? "Kafka's metadata" : `"${running}"`;
-  return `This client is for the state machine "${wanted}", but ${other} is running.`;
+  return `This client is for the state machine "${wanted.slice(0, MAX_SHOWN_NAME)}", but ${other} is running.`;
 }
 
 /** The refusal of a call that the version in force lacks. It is a logged result too, so it names nothing local. */
