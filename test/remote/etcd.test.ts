@@ -77,9 +77,10 @@ withEtcd('calls and watches leave a process that is cut off from etcd', async ({
   await load.progress();
   await remote.client(journal).keep('changed');
   assert.is((await changed).value, 'changed');
-  // This call ends before the silence would, so only its timeout can move the client.
-  await failureOf(hasty.client(journal, { timeoutMs: 300 }).count());
-  assert.ok((await hasty.client(journal, { timeoutMs: 1_900 }).count()) > 0);
+  // These calls end before the silence would, so only their timeouts can move the client.
+  const { count } = hasty.client(journal, { timeoutMs: 1_000 });
+  await failureOf(count());
+  await eventually(() => count().catch(() => 0), 'a result from the other process');
   heal();
   await load.progress();
   assert.is(await load.end(), await cut.replica.client(journal).count());

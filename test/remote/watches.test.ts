@@ -12,11 +12,13 @@ import { registerBrokers, withCluster } from '../support/clusters.ts';
 import { eventually } from '../support/deadline.ts';
 import { withDataDir } from '../support/storage/data-dirs.ts';
 import { startProxy } from './faulty-proxy.ts';
+import clocks from '../support/machines/clocks-machine.ts';
 import { journal } from '../support/machines/journal-machine.ts';
 import { failureOf, numbers, PATIENT, withJournal, withStore } from './served.ts';
 
 const test = suite('watches of connect()');
 
+const clocksMachine = new URL('../support/machines/clocks-machine.ts', import.meta.url);
 const iterate = (changes: AsyncIterable<WatchedChange>) => changes[Symbol.asyncIterator]();
 const register = (store: Pick<MetadataStore, 'registerBroker'>, id: number) =>
   store.registerBroker({ id, addr: `broker-${id}:9092` });
@@ -49,6 +51,18 @@ test('a change that JSON would hide is a change', () =>
       await remote.client(journal).keep(value);
       assert.equal((await next).value, value);
     }
+  }));
+
+test('a query that reads the clock yields without a write', () =>
+  withCluster('served clocks', { ...PATIENT, stateMachine: clocksMachine }, async (cluster) => {
+    await using service = await serve(cluster);
+    await using remote = await connect(service.url);
+    const times = remote.watch(clocks).time();
+    const first = await times.next();
+    assert.ok((await times.next()).value > first.value);
+    // This result is the same at first, so the call must wait in the service.
+    const isPast = remote.watch(clocks).isPast(Date.now() + 500, 'this');
+    if ((await isPast.next()).value !== true) assert.is((await isPast.next()).value, true);
   }));
 
 test('watches beyond the limit of waiting calls are not starved', async () => {
