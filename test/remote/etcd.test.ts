@@ -116,4 +116,15 @@ withEtcd('writes go on through an upgrade, which ends their process', async ({ e
   assert.is(await load.end(), await remote.client(journalV2).clear());
 });
 
+withEtcd('writes leave a process that lacks the version in force', async ({ endpoints }) => {
+  await using former = await startProcess(endpoints, '/lacking');
+  await former.replica.client(journal).append('first');
+  // Without its version, a process can load a snapshot, but apply no entry.
+  await former.replica.takeSnapshot();
+  await using lacking = await startProcess(endpoints, '/lacking', '?v2-alone');
+  await using remote = await connect([lacking.url, former.url], { timeoutMs: 60_000 });
+  // A write with the user's id needs no session, whose opening would already move the client.
+  assert.is(await remote.client(journal, { requestId: 'own' }).append('second'), 2);
+});
+
 test.run();

@@ -10,7 +10,7 @@ import { servedLogOf } from '../../src/cluster/internals.ts';
 import { encodeArguments } from '../../src/definitions/format.ts';
 import { STORE_METHODS } from '../../src/remote/store-methods.ts';
 import { BATCH_PATH, KINDS, Mark } from '../../src/remote/wire.ts';
-import { readArguments } from '../../src/service/batches/read-batch.ts';
+import { readArguments, readBatch } from '../../src/service/batches/read-batch.ts';
 import { runsOf } from '../support/in-full.ts';
 import { ask } from '../support/service/service.ts';
 import { journal } from '../support/machines/journal-machine.ts';
@@ -39,6 +39,13 @@ const TRAPS = [
 
 test('a short text stands for no huge value', () => {
   for (const text of TRAPS) assert.throws(() => readArguments(text), /malformed|at most 1000/, text.slice(0, 80));
+});
+
+test('a batch has at most 1,000 calls', () => {
+  const read = (count: number) =>
+    readBatch({ machine: null, kind: 'read', calls: numbers(count).map(() => ['health', '=[]', 1_000]) });
+  assert.is(read(1_000).calls.length, 1_000);
+  assert.throws(() => read(1_001), /malformed/);
 });
 
 const mostly = <Value>(usual: fc.Arbitrary<Value>): fc.Arbitrary<unknown> =>

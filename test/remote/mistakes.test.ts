@@ -9,8 +9,10 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { defineStateMachine } from '../../src/definitions/state-machine.ts';
 import { connect, type ClusterError } from '../../src/index.ts';
+import { LINES_TYPE, Mark } from '../../src/remote/wire.ts';
 import { assertShort } from '../support/short-errors.ts';
 import { journal } from '../support/machines/journal-machine.ts';
+import { startProxy } from './faulty-proxy.ts';
 import { failureOf, withJournal, withStore } from './served.ts';
 
 const test = suite('mistakes with connect()');
@@ -73,6 +75,17 @@ test('a page that is not Conclave, and a service of 4.0.0, fail at once', async 
     await withPage(page, (url) => assertFails(connect(url, { timeoutMs: 600_000 }), 'InvalidArgument', message));
 });
 
+test('a busy service or proxy is no mistake', async () => {
+  const statuses = [429, 408, 503];
+  const busy: RequestListener = (_, outgoing) => {
+    const status = statuses.shift();
+    if (status === undefined) outgoing.writeHead(200, { 'Content-Type': LINES_TYPE }).end(`0${Mark.otherLog}log\n`);
+    else outgoing.writeHead(status).end('Retry later');
+  };
+  await withPage(busy, async (url) => (await connect(url)).close());
+  assert.equal(statuses, []);
+});
+
 test('a wrong token, scheme or host name fails at once, unless another URL works', () =>
   withJournal({ service: { token: 'right' }, remote: { token: 'right' } }, async ({ url }) => {
     for (const token of [undefined, 'wrong'])
@@ -82,7 +95,9 @@ test('a wrong token, scheme or host name fails at once, unless another URL works
     await withPage(
       (_, outgoing) => outgoing.end('Welcome'),
       async (page) => {
-        await using remote = await connect([page, new URL(url)], { token: 'right' });
+        using starting = await startProxy(url);
+        starting.choose = () => (starting.batches.length === 1 ? 'dropRequest' : null);
+        await using remote = await connect([page, new URL(starting.url)], { token: 'right' });
         assert.is(await remote.client(journal).count(), 0);
       },
     );

@@ -1,4 +1,7 @@
-/** A definition in which every effect and its order can be seen. `?v2` in its URL selects the second version. */
+/**
+ * A definition in which every effect and its order can be seen. `?v2` in its URL selects the second version, and
+ * `?v2-alone` one without `previous`.
+ */
 import assert from 'node:assert/strict';
 import { z } from 'zod';
 import { defineStateMachine } from '../../../src/definitions/state-machine.ts';
@@ -49,6 +52,14 @@ export const journalV2 = defineStateMachine({
   queries: { count: ({ lines }) => lines.length, lines: ({ lines }) => lines },
 });
 
+const journalV2Alone = defineStateMachine({
+  name: 'journal',
+  version: 2,
+  state: () => ({ lines: [] as string[], kept: null as unknown }),
+  commands: { append: ({ lines }, line: string) => lines.push(line) },
+  queries: { count: ({ lines }) => lines.length },
+});
+
 export const journalMachine = new URL(import.meta.url.replace(/\?.*/, ''));
 
-export default new URL(import.meta.url).searchParams.has('v2') ? journalV2 : journal;
+export default { '?v2': journalV2, '?v2-alone': journalV2Alone }[new URL(import.meta.url).search] ?? journal;
