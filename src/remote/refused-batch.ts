@@ -22,7 +22,7 @@ export interface Loss {
 
 const NO_HTTP_OR_TRUST = /CERT|^UNABLE_TO_|^ERR_(SSL|OSSL|TLS|INVALID_ARG)|^EPROTO$|^HPE_/;
 const WRONG_TOKEN = 'Pass its token, or its call token, as the option token of connect().';
-const TOO_OLD = 'Upgrade the service to Conclave 4.1 or later.';
+const TOO_OLD = 'Upgrade the service if it runs Conclave 4.0 or earlier.';
 
 export function lossOfConnection(url: string, error: unknown, mayHaveRun: boolean): Loss {
   const code = String(codeOf(error));
@@ -58,7 +58,8 @@ function lossOfRefusal(url: string, status: number, { code, message }: { code: s
     const problem = `${url} has no route for connect(). Check the URL's path. ${TOO_OLD}`;
     return { problem, mayHaveRun: false, isForeign: true };
   }
-  const problem = code === 'Unauthorized' ? `${url} has refused the token. ${WRONG_TOKEN}` : `${url}: ${message}`;
+  const problem =
+    code === 'Unauthorized' ? `${url} has refused the token, or has got none. ${WRONG_TOKEN}` : `${url}: ${message}`;
   const refusal = code === 'UnsupportedMediaType' ? invalid(problem) : fromWireError({ code, message: problem });
   return { problem, mayHaveRun: false, refusal };
 }

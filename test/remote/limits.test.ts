@@ -45,6 +45,14 @@ test('a batch has at most 1,000 calls or 128 KiB, and one of writes or two of re
   assert.equal(take(), []);
 });
 
+test('a read waits for the index of a watch, so that no change falls between the two', () => {
+  const index = createCall('index');
+  const { lanes, take } = lanesWith(index, createCall('read'));
+  assert.equal(shown(take()), ['1 index']);
+  lanes.remove(index);
+  assert.equal(shown(take()), ['1 read']);
+});
+
 test('a join waits for earlier writes, and a write for the index of a watch', () => {
   const index = createCall('index');
   const { lanes, take } = lanesWith(createCall('write'), createCall('other'), createCall('write'), index);

@@ -104,7 +104,7 @@ export class Watches implements WatchOwner {
   #checkIndex(watch: Watch, fromIndex: number): void {
     const compare = (index: number): void => {
       if (index >= fromIndex) return;
-      const message = `Cannot watch from index ${fromIndex}, since the log ends at ${index}. That index belongs to another log, such as that of an earlier run. Read the metadata again, and watch from its index.`;
+      const message = `Cannot watch from index ${fromIndex}, since the log ends at ${index}. That index belongs to another log, such as that of an earlier run. Start a new watch without fromIndex, and then read the metadata again.`;
       watch.end(new ClusterError('Compacted', message, { fromIndex }));
     };
     this.#host.now(watch.signal).then(compare, () => undefined);
