@@ -27,7 +27,7 @@ inBrowser('each timer has a line with its due time, and a stuck one its problem'
       await cluster.client(alarms).set('chime', 86_400_000 * 2);
       await timers.getByRole('row', { name: /^chime at \d{4}-/ }).waitFor();
       await timers.getByRole('row', { name: /^ring since / }).waitFor();
-      await timers.getByText(/Stuck.*a bad record/).waitFor();
+      await timers.getByText(/run\(\) has failed.*a bad record/).waitFor();
       await page.setViewportSize({ width: 390, height: 800 });
       await assertNoSidewaysScroll(page, 'the timers');
     }),

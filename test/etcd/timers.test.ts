@@ -68,9 +68,26 @@ withEtcd('timers need a version, and an added one waits for the upgrade', async 
       ['ring'],
     );
     assert.match((await problemOf(next, 'chime')) ?? '', 'Call upgrade()');
+    assert.equal(
+      (await next.metrics()).timers?.map(({ isStuck }) => isStuck),
+      [false, false],
+    );
     await former.close();
     await next.upgrade();
     assert.is((await rung(next, 2))[1]?.timer, 'chime');
+  });
+});
+
+withEtcd('a timer that the controller lacks is named', async (etcd) => {
+  const options = optionsAt(etcd, 0, { prefix: '/lacking', controllerTimeoutMs: 60_000, proposalTimeoutMs: 60_000 });
+  await using _former = await connectStateMachine({ ...options, stateMachine: alarmsModule('?timers=') });
+  await warningsOf(async (warnings) => {
+    await using next = await connectStateMachine({ ...options, stateMachine: alarmsModule('?version=1') });
+    await next.upgrade();
+    await next.client(alarms).set('ring', 0);
+    await eventually(() => warnings.some((line) => /"ring".*controller does not run it/.test(line)), 'the warning');
+    assert.match((await problemOf(next, 'ring')) ?? '', 'controller does not run it');
+    assert.is(await problemOf(next, 'chime'), undefined);
   });
 });
 

@@ -5,5 +5,5 @@ import type { TimerStatus } from '../../index.ts';
 export function timerText({ name, dueAt, problem }: TimerStatus): string {
   const due = dueAt === null ? 'is not due' : `is due at ${new Date(dueAt).toISOString()}`;
   if (problem === undefined) return `${name} ${due}`;
-  return `${name} ${dueAt === null ? 'is stuck' : `${due}, and stuck`}. ${problem}`;
+  return `${name} ${dueAt === null ? 'cannot run' : `${due}, and stuck`}. ${problem}`;
 }

@@ -44,6 +44,8 @@ function toUnixMs(time: unknown): number {
   const ms = isDate(time) ? time.getTime() : exact;
   if (typeof ms === 'number' && ms >= -MAX_UNIX_MS) return ms > MAX_UNIX_MS ? Number.POSITIVE_INFINITY : ms;
   const found = inspect(time, { depth: -1, maxStringLength: 40 });
+  if (found.includes('Temporal.Plain'))
+    throw new TypeError('A plain date or time is no instant. Give it a time zone with toZonedDateTime().');
   throw new TypeError(
     `Return Unix milliseconds, a Date, an Instant, a ZonedDateTime or undefined, instead of ${found}.`,
   );

@@ -23,10 +23,10 @@ export function findTimerInForce(
 export function readWaitingTimer(definition: AnyDefinition, inForce: InForce, name: string): TimerReading | null {
   if (findTimer(definition, name) === undefined) return null;
   const { version, commands } = inForce;
-  const step =
-    versionOf(definition) === version && commands !== null
-      ? 'An added timer needs a higher version.'
-      : `${ADVICE.upgrade} once every process has this definition.`;
+  const isForgotten = versionOf(definition) === version && commands !== null;
+  const step = isForgotten
+    ? 'An added timer needs a higher version.'
+    : `${ADVICE.upgrade} once every process has this definition.`;
   const problem = `Version ${version} was put in force without it. ${step}`;
-  return { name, dueAt: null, cause: 'version', problem, pauseMs: 0, cpuMs: 0 };
+  return { name, dueAt: null, cause: isForgotten ? 'version' : 'upgrade', problem, runs: 0, pauseMs: 0, cpuMs: 0 };
 }

@@ -81,13 +81,15 @@ test('due() returns any exact time, or never', () => {
     const { dueAt, problem } = start({ due: () => never }).read();
     assert.equal([dueAt, problem], [null, undefined]);
   }
-  for (const wrong of [NaN, -Infinity, '7', 7n, true, new Date(NaN), Temporal.PlainDate.from('2030-01-01'), [7]]) {
+  for (const wrong of [NaN, -Infinity, '7', 7n, true, new Date(NaN), [7]]) {
     const timer = start({ due: () => wrong as never });
     assert.match(timer.read().problem ?? '', 'Return Unix milliseconds');
+    assert.not.match(timer.read().problem ?? '', 'due-time.ts');
     assert.is(timer.read().dueAt, null);
     assert.type(timer.run(99), 'object');
     assert.equal(timer.runs(), []);
   }
+  assert.match(start({ due: () => Temporal.PlainDate.from('2030-01-01') as never }).read().problem ?? '', 'time zone');
 });
 
 test('due() cannot change the state, nor shift the random numbers of run()', () => {

@@ -14,7 +14,7 @@ async function pauseBetweenReadings(calls: Pick<TimerCalls, 'propose' | 'awaitEn
   const readAt: number[] = [];
   const read: TimerCalls['read'] = () => {
     readAt.push(performance.now());
-    return Promise.resolve({ index: 1, timers: [{ name: 'scan', dueAt: 0, pauseMs: 0, cpuMs: 25 }] });
+    return Promise.resolve({ index: 1, timers: [{ name: 'scan', dueAt: 0, runs: 0, pauseMs: 0, cpuMs: 25 }] });
   };
   const loop = new TimerLoop({
     calls: { ...calls, read, abortReads: () => undefined },
@@ -48,7 +48,7 @@ test('a timer runs once the clock has jumped beyond its time', async () => {
   const onReading = mock.fn();
   const loop = new TimerLoop({
     calls: {
-      read: () => Promise.resolve({ index: 1, timers: [{ name: 'daily', dueAt, pauseMs: 0, cpuMs: 0 }] }),
+      read: () => Promise.resolve({ index: 1, timers: [{ name: 'daily', dueAt, runs: 0, pauseMs: 0, cpuMs: 0 }] }),
       awaitEntry: () => new Promise(() => undefined),
       abortReads: () => undefined,
       propose,

@@ -20,17 +20,17 @@ export function TimersPanel({ timers, now }: TimersProps): JSX.Element {
         rows={timers}
         keyOf={({ name }) => name}
         toneOf={({ problem }) => (problem === undefined ? '' : 'warn')}
-        detailOf={({ problem }) => (problem === undefined ? null : <p class="note">Stuck. {problem}</p>)}
+        detailOf={({ problem }) => (problem === undefined ? null : <p class="note">{problem}</p>)}
         columns={[
           { name: 'timer', share: 50, cell: ({ name }) => <Name text={name} /> },
-          { name: 'due', cell: ({ dueAt }) => describeDue(dueAt, now) },
+          { name: 'due', cell: (timer) => describeDue(timer, now) },
         ]}
       />
     </Panel>
   );
 }
 
-function describeDue(dueAt: number | null, now: number): string {
-  if (dueAt === null) return 'not due';
+function describeDue({ dueAt, problem }: TimerStatus, now: number): string {
+  if (dueAt === null) return problem === undefined ? 'not due' : 'cannot run';
   return `${dueAt > now ? 'at' : 'since'} ${moment(dueAt, now)}`;
 }
