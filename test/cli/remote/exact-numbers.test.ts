@@ -91,13 +91,14 @@ const AVRO: [schema: unknown, typed: string, shown: string | RegExp][] = [
   ['double', '1e400', /fits into a double/],
   ['double', '-0.0', '-0'],
   [['float', 'double'], '1e50', '1e+50'],
-  ['int', '1.000000000000000001', /of the type int/],
+  ['int', '1.000000000000000001', /an integer that fits into 32 bits/],
   ['int', '1.0', '1'],
   ['long', '1152921504606847000', '1152921504606847000'],
   ['long', '1e18', '1000000000000000000'],
-  ['long', '1.2345678901234568e18', /of the type long/],
+  ['long', '1.2345678901234568e18', /an integer that fits into 64 bits/],
   [{ type: 'map', values: 'string' }, '1e400', /of the type map/],
-  [{ type: 'array', items: 'string' }, String.raw`["\ud800"]`, /of the type string/],
+  [{ type: 'array', items: 'string' }, String.raw`["\ud800"]`, /\[0\] contains a lone surrogate/],
+  [{ type: 'map', values: 'int' }, String.raw`{"\ud800":1}`, /has a key that contains a lone surrogate/],
 ];
 
 test('an Avro number keeps its value or is refused, and only a float is rounded', async () => {

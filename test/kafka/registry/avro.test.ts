@@ -56,7 +56,7 @@ test('longs, decimals and numbers that JSON lacks keep their value', () => {
   assert.is(Buffer.from(bytes).toString('hex'), 'ffffffffffffffffff01' + '040080' + 'fffffffb' + '000080ff');
   assert.equal(schema.decode(bytes), value);
   assert.throws(() => schema.encode({ ...value, b: 1.281 }), unfit(/^b must be a decimal with at most 2 digits/));
-  assert.throws(() => schema.encode({ ...value, a: 2n ** 63n }), unfit(/^a must be of the type long/));
+  assert.throws(() => schema.encode({ ...value, a: 2n ** 63n }), unfit(/^a must be an integer that fits into 64 bits/));
 });
 
 test('defaults fill missing fields, and any long or branch may be one', () => {
@@ -80,7 +80,7 @@ test('a value that does not fit is refused with its place', () => {
   const schema = parse(record({ items: { type: 'array', items: ['null', record({ count: 'int' }, 'Item')] } }));
   assert.throws(
     () => schema.encode({ items: [null, { count: '1' }] }),
-    unfit(/^items\[1\].count must be of the type int$/),
+    unfit(/^items\[1\].count must be an integer that fits into 32 bits$/),
   );
   assert.throws(() => schema.encode({ items: [], item: 1 }), unfit(/^item is not a field of R$/));
   assert.throws(() => schema.encode({}), unfit(/^items is missing/));

@@ -85,6 +85,7 @@ test('a value that does not fit is refused with its path', () => {
     [{ lines: new Map() }, /lines must be an object/],
     [{ id: 2 ** 60 }, /pass a bigint/],
     [{ note: 1 }, /note must be a string/],
+    [{ note: '\ud800' }, /note contains a lone surrogate/],
     [{ sizes: 1 }, /sizes must be an array/],
     [{ state: 'toString' }, /enum shop.State/],
     [{ token: 'not base64!' }, /base64/],

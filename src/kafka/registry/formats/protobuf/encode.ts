@@ -123,6 +123,7 @@ function check({ type }: LinkedField, value: unknown, context: Scope): Primitive
   if (type.kind === 'scalar') {
     const checked = toScalar(type.fullName, value);
     if (checked === undefined) throw unfit(context, `must be ${describe(type.fullName)}`);
+    if (typeof checked === 'string' && !checked.isWellFormed()) throw unfit(context, 'contains a lone surrogate');
     return checked;
   }
   const number =
@@ -141,7 +142,7 @@ function describe(type: Scalar): string {
 
 /** Returns undefined if the value does not fit. */
 function toScalar(type: Scalar, value: unknown): Primitive | undefined {
-  if (type === 'string') return typeof value === 'string' && value.isWellFormed() ? value : undefined;
+  if (type === 'string') return typeof value === 'string' ? value : undefined;
   if (type === 'bool') return typeof value === 'boolean' ? value : undefined;
   if (type === 'bytes') return toBytes(value);
   return type === 'float' || type === 'double' ? nearestFloat(value, type) : toInteger(type, value);
