@@ -85,7 +85,7 @@ inBrowser('keys and headers keep their spaces and line breaks, and a search find
     assert.equal(await page.locator('.message-fields bdi').allInnerTexts(), ['a  b ', 'my  trace', 'one\n two\nthree']);
     await press(page, 'Close the message');
     const keys = await page.locator('td:nth-child(4) bdi').allInnerTexts();
-    assert.equal(keys, ['a b', String.raw`a\u{a}b`, 'a  b ']);
+    assert.equal(keys, ['a b', String.raw`a\u{a}b`, String.raw`a  b\u{20}`]);
     for (const [at, key] of keys.entries()) {
       await page.getByLabel('Key', { exact: true }).fill(key);
       await page

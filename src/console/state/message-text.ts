@@ -29,7 +29,8 @@ export function preview(text: string, length: number): string {
 
 /** Like `preview`, but no two keys look the same, and the search finds what is copied from it. */
 export function keyPreview(text: string, length: number): string {
-  return visible(text.slice(0, length)).replaceAll('\n', '\\u{a}').replaceAll('\t', '\\u{9}');
+  const line = visible(text.slice(0, length)).replaceAll('\n', '\\u{a}').replaceAll('\t', '\\u{9}');
+  return line.replace(/^ | $/g, '\\u{20}');
 }
 
 /** The key or the value of a message, as it is best read. */
