@@ -134,7 +134,8 @@ export function errorOf({ kind, message }: KvFailure): ClusterError {
       return new ClusterError(
         'StorageFailed',
         'etcd is full (alarm NOSPACE) and refuses writes until an operator has run ' +
-          'etcdctl compact REVISION, etcdctl defrag and etcdctl alarm disarm.',
+          'etcdctl compact REVISION, etcdctl defrag and etcdctl alarm disarm. ' +
+          'If that frees too little, raise --quota-backend-bytes.',
       );
     case 'refused':
       return invalid(`etcd refused the request: ${message}`);
