@@ -96,8 +96,31 @@ inBrowser('faults have their marks, a paused node says so, and earlier rows have
     const first = ['node 3 is paused', 'node 3 is resumed', 'link 2→1 is cut', 'link 1–2 is healed'];
     assert.equal((await readMarks()).slice(0, 4), first);
     await assertNoSidewaysScroll(page, 'the diagram');
-    while (!(await page.getByText('node 3 is paused', { exact: true }).isVisible()))
-      await page.getByRole('button', { name: /earlier row/ }).click();
+    const earlier = page.getByRole('button', { name: /earlier row/ });
+    while (!(await page.getByText('node 3 is paused', { exact: true }).isVisible())) {
+      const before = await earlier.textContent();
+      await earlier.click();
+      await eventually(async () => (await earlier.textContent()) !== before, 'the redraw after the scroll');
+    }
+  }),
+);
+
+inBrowser('a redraw leaves the diagram where it was scrolled to, also before the event of that scroll', () =>
+  onPage({ hash: '#/cluster' }, async (page) => {
+    await openDiagram(page);
+    for (let round = 0; round < 10; round += 1) {
+      await cluster.link(1, 2).cut();
+      await cluster.link(1, 2).heal();
+    }
+    await page.getByRole('button', { name: /[1-9]\d* earlier rows/ }).waitFor();
+    await page.evaluate(`addEventListener('scroll', (event) => event.stopPropagation(), true)`);
+    const onList = (code: string) => page.evaluate<number>(`document.querySelector('.sequence-rows').${code}`);
+    await onList('scrollTo(0, 0)');
+    const height = await onList('scrollHeight');
+    await cluster.link(1, 2).cut();
+    await cluster.link(1, 2).heal();
+    await eventually(async () => (await onList('scrollHeight')) > height, 'a further row');
+    assert.is(await onList('scrollTop'), 0);
   }),
 );
 

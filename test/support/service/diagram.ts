@@ -1,15 +1,13 @@
 /** Reads the sequence diagram of a page. */
 import type { Locator, Page } from 'playwright-core';
 
-/** Only the rows in view exist, so it scrolls. The diagram returns to its end until it has noticed the scroll. */
+/** Only the rows in view exist, so it scrolls. */
 const READ_ALL = `(async () => {
   const box = document.querySelector('.sequence-rows');
   const texts = [];
   for (let top = 0; top < box.scrollHeight; top += box.clientHeight) {
-    do {
-      box.scrollTop = top;
-      await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
-    } while (box.scrollTop > top);
+    box.scrollTop = top;
+    await new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)));
     for (const row of box.querySelectorAll('.sequence-row'))
       texts[Math.round(row.offsetTop / row.offsetHeight)] = row.ariaLabel ?? row.textContent;
   }

@@ -44,7 +44,6 @@ function Diagram({ nodes }: { readonly nodes: readonly DashboardNode[] }): JSX.E
   const live = useSequence(withHeartbeats);
   const [paused, setPaused] = useState<readonly Row[] | null>(null);
   const [selected, setSelected] = useState<number | null>(null);
-  const [isAtEnd, setAtEnd] = useState(true);
   const [rowsAbove, setRowsAbove] = useState(0);
   const body = useRef<HTMLDivElement>(null);
   const rows = withPreVotes ? (paused ?? live) : withoutPreVotes(paused ?? live);
@@ -52,19 +51,8 @@ function Diagram({ nodes }: { readonly nodes: readonly DashboardNode[] }): JSX.E
   const lanes = ids.map((id) => ({ id, state: stateOf(nodes.find((node) => node.id === id)) }));
   const laneOf: LaneOf = (id) => (100 * (ids.indexOf(id) + 0.5)) / ids.length;
   const details = rows.find((row): row is MessageRow => row.number === selected && 'count' in row);
-  const noteScroll = ({
-    currentTarget: { scrollTop, scrollHeight, clientHeight },
-  }: {
-    currentTarget: Element;
-  }): void => {
-    setAtEnd(scrollTop + clientHeight >= scrollHeight - ROW_HEIGHT);
-    setRowsAbove(Math.ceil(scrollTop / ROW_HEIGHT));
-  };
-  const showEarlier = (): void => {
-    // A redraw before the scroll event would return to the end.
-    setAtEnd(false);
-    body.current?.lastElementChild?.scrollBy(0, (1 - ROWS_IN_VIEW) * ROW_HEIGHT);
-  };
+  const isFollowing = paused === null && isAtEnd(body.current?.lastElementChild);
+  const showEarlier = (): void => body.current?.lastElementChild?.scrollBy(0, (1 - ROWS_IN_VIEW) * ROW_HEIGHT);
   return (
     <div class="sequence">
       <div class="sequence-controls">
@@ -91,8 +79,8 @@ function Diagram({ nodes }: { readonly nodes: readonly DashboardNode[] }): JSX.E
           rows={rows}
           rowHeight={ROW_HEIGHT}
           most={ROWS_IN_VIEW}
-          current={isAtEnd && paused === null ? rows.length - 1 : -1}
-          onScrollCapture={noteScroll}
+          current={isFollowing ? rows.length - 1 : -1}
+          onScrollCapture={({ currentTarget }) => setRowsAbove(Math.ceil(currentTarget.scrollTop / ROW_HEIGHT))}
           show={(row) =>
             'count' in row ? (
               <Arrow key={row.number} row={row} laneOf={laneOf} isSelected={row === details} onSelect={setSelected} />
@@ -105,6 +93,11 @@ function Diagram({ nodes }: { readonly nodes: readonly DashboardNode[] }): JSX.E
       <Details row={details} />
     </div>
   );
+}
+
+/** Asks the element itself, since a redraw can come before the event of a scroll. */
+function isAtEnd(list: Element | null | undefined): boolean {
+  return !list || list.scrollTop + list.clientHeight >= list.scrollHeight - ROW_HEIGHT;
 }
 
 function Details({ row }: { readonly row: MessageRow | undefined }): JSX.Element {
