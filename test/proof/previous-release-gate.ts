@@ -2,7 +2,7 @@
  * Runs the examples of the previous release's manual, and its recipes, in a copy of this checkout. A file that fails
  * for a break that the changelog lists runs again with that upgrade step.
  */
-import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -16,7 +16,7 @@ import { findTestFiles } from '../test-files.ts';
 import type { Gate, GateOptions } from './gate.ts';
 import { INTENDED_CHANGES } from './intended-changes.ts';
 
-const PREVIOUS_RELEASE = '143c8fb5';
+const PREVIOUS_RELEASE = 'd4c721a6';
 /** The last two name pages of the manual, which a later release can add or move. */
 const FROM_RELEASE = [
   'README.md',
@@ -77,17 +77,8 @@ async function fillCopy(copy: string): Promise<void> {
   const archive = join(copy, 'previous.tar');
   await runProgram(root, 'git', ['archive', `--output=${archive}`, PREVIOUS_RELEASE, ...FROM_RELEASE]);
   await runProgram(copy, 'tar', ['-xf', archive]);
-  nameSourceFiles(copy);
   // A user who upgrades changes the version in a build file too.
   await runProgram(copy, process.execPath, ['src/build/package/named-versions.ts', '--write']);
-}
-
-/** The tests of 3.0.0 import compiled files. Delete this when `PREVIOUS_RELEASE` moves. */
-function nameSourceFiles(copy: string): void {
-  for (const path of globSync(['test/recipes/*.test.ts', 'test/project/manual/pasted/*.ts'], { cwd: copy })) {
-    const text = readFileSync(join(copy, path), 'utf8');
-    writeFileSync(join(copy, path), text.replaceAll(/( from '\.[^']*|'follow-page)\.js'/g, "$1.ts'"));
-  }
 }
 
 async function runFiles(copy: string, files: readonly string[], { tell }: GateOptions): Promise<Reports> {
