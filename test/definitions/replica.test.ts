@@ -157,7 +157,7 @@ test('a restore follows a new order of the fields, and refuses a new nested fiel
 
 test('an unknown command and a newer format are never skipped', () => {
   for (const name of ['pay', 'toString'])
-    assert.throws(() => command(bank(), name), new RegExp(`The log contains the command "${name}"`));
+    assert.throws(() => command(bank(), name), new RegExp(`The log contains the command or timer "${name}"`));
   const newer = Buffer.from('conclave/6 0\n');
   assert.throws(() => bank().apply(newer, { index: 1, term: 1 }), /has format 6.*Upgrade/);
   assert.throws(() => bank().restore(newer), /has format 6.*Upgrade/);
