@@ -51,15 +51,17 @@ test('the request id of an error has one effect, in the header and in the body',
     assert.is(await cluster.client(bank).balance('ann'), 10);
   }));
 
-test('a route of the store names no request id, and advises to read the record', () =>
+test('a route of the store advises to read the record, and the library can repeat its write', () =>
   withCluster('store advice', PATIENT, async (cluster) => {
     await using service = await serve(cluster);
     await post(`${service.url}/v1/brokers`, { id: 1, addr: 'one:9092' });
     const topic = { name: 'orders', partitions: 1, replicationFactor: 1 };
     const { message, details } = await timeOut(cluster, `${service.url}/v1/topics`, topic);
     assert.match(message, 'read the record');
-    assert.not.match(message + JSON.stringify(details), /request ?id/i);
+    assert.not.match(message, /request ?id/i);
     assertShort(message);
+    const { name, ...options } = topic;
+    await cluster.store().createTopic(name, options, { requestId: details.requestId });
   }));
 
 test.run();
