@@ -518,7 +518,8 @@ const shape = [
     from: {},
     to: {
       couldNotResolve: true,
-      pathNot: '^(conclave|conclave/(testing|state-machine|serve|bench|vitest|jest|node-test|uvu)|@platformatic/kafka)$',
+      pathNot:
+        '^(conclave|conclave/(testing|state-machine|serve|bench|vitest|jest|node-test|uvu)|@platformatic/kafka)$',
     },
   },
 ];
