@@ -96,12 +96,17 @@ inBrowser('faults have their marks, a paused node says so, and earlier rows have
     const first = ['node 3 is paused', 'node 3 is resumed', 'link 2→1 is cut', 'link 1–2 is healed'];
     assert.equal((await readMarks()).slice(0, 4), first);
     await assertNoSidewaysScroll(page, 'the diagram');
-    const earlier = page.getByRole('button', { name: /earlier row/ });
-    while (!(await page.getByText('node 3 is paused', { exact: true }).isVisible())) {
+    // At the top, the button is hidden, and has no role.
+    const earlier = page.locator('.sequence-earlier');
+    let hasShownThePause = false;
+    while (await earlier.isVisible()) {
       const before = await earlier.textContent();
       await earlier.click();
       await eventually(async () => (await earlier.textContent()) !== before, 'the redraw after the scroll');
+      hasShownThePause ||= await page.getByText('node 3 is paused', { exact: true }).isVisible();
     }
+    assert.ok(hasShownThePause);
+    assert.is(await page.evaluate(`document.querySelector('.sequence-rows').scrollTop`), 0);
   }),
 );
 
