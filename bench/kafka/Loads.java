@@ -18,7 +18,7 @@ import org.apache.kafka.common.serialization.*;
  * with the messages or steps, and how many that is a second.
  */
 public class Loads {
-  static final int BULK_BYTES = 1024, SMALL_BYTES = 100, READS = 5, SHARED_READS = 3;
+  static final int BULK_BYTES = 1024, SMALL_BYTES = 100, JSON_VALUES = 10_000, READS = 5, SHARED_READS = 3;
   static final Duration POLL = Duration.ofSeconds(1);
 
   interface Step {
@@ -46,13 +46,36 @@ public class Loads {
   }
 
   void produce() throws Exception {
-    try (var producer = producer(Map.of())) {
-      var message = new ProducerRecord<byte[], byte[]>(topic, new byte[BULK_BYTES]);
+    produceInBulk("none", List.of(new byte[BULK_BYTES]));
+  }
+
+  void produceLz4() throws Exception {
+    produceInBulk("lz4", jsonValues());
+  }
+
+  void produceZstd() throws Exception {
+    produceInBulk("zstd", jsonValues());
+  }
+
+  /** Events of about 200 bytes, whose random ids compress as badly as real ones. */
+  static List<byte[]> jsonValues() {
+    var event = """
+        {"event":"%s","session":"%s","type":"page-viewed","path":"/articles/%d","language":"en-GB",\
+        "referrer":"/search","millis":%d}""";
+    return IntStream.range(0, JSON_VALUES)
+        .mapToObj(number -> event.formatted(UUID.randomUUID(), new UUID(0, number % 40), number % 300, number))
+        .map(String::getBytes)
+        .toList();
+  }
+
+  void produceInBulk(String compression, List<byte[]> values) throws Exception {
+    try (var producer = producer(Map.of("compression.type", compression))) {
+      var messages = values.stream().map(value -> new ProducerRecord<byte[], byte[]>(topic, value)).toList();
       var failure = new AtomicReference<Exception>();
-      producer.send(message).get();
+      producer.send(messages.getFirst()).get();
       repeat(bulkMessages, 1, Long.MAX_VALUE, number -> {
         for (int sent = 0; sent < bulkMessages; sent++) {
-          producer.send(message, (place, error) -> failure.compareAndSet(null, error));
+          producer.send(messages.get(sent % messages.size()), (place, error) -> failure.compareAndSet(null, error));
         }
         producer.flush();
       });

@@ -7,7 +7,16 @@ import { startLineProgram, type LineProgram } from '../load/line-program.ts';
 import type { Brokers } from './contenders.ts';
 import { javaArguments } from './jars.ts';
 
-export type Method = 'produce' | 'consume' | 'share' | 'sendOne' | 'passOn' | 'commit' | 'transact';
+export type Method =
+  | 'produce'
+  | 'produceLz4'
+  | 'produceZstd'
+  | 'consume'
+  | 'share'
+  | 'sendOne'
+  | 'passOn'
+  | 'commit'
+  | 'transact';
 
 export interface Round {
   /** Messages, commits or transactions a second. */

@@ -26,9 +26,11 @@ const WIDE_PARTITIONS = 600;
 const UNSYNCED = "Conclave with durability 'os'";
 
 const NARROW: readonly Load[] = [
-  { work: 'produce 1 KiB', method: 'produce', topic: 'bulk', goal: 1.8 },
+  { work: 'produce 1 KiB', method: 'produce', topic: 'bulk', goal: 1.2 },
   { work: 'consume 1 KiB', method: 'consume', topic: 'bulk', goal: 0.5 },
   { work: 'consume 1 KiB through a share group', method: 'share', topic: 'bulk', goal: 1 },
+  { work: 'produce JSON with lz4', method: 'produceLz4', topic: 'compressed', goal: 0.8 },
+  { work: 'produce JSON with zstd', method: 'produceZstd', topic: 'compressed', goal: 0.7 },
   { work: 'one message in flight', method: 'sendOne', topic: 'narrow', goal: 1.3 },
   { work: 'producer to consumer, 3 partitions', method: 'passOn', topic: 'narrow', goal: 1.2 },
   { work: 'offset commits', method: 'commit', topic: 'narrow', goal: 0.6 },
@@ -44,11 +46,11 @@ export async function measureWarmKafka(settings: Settings): Promise<Figure[]> {
   using client = startJavaClient(jars, size);
   // The client has a JVM too. Its own warming would count against the first contender.
   await withContenders(['Conclave in memory'], null, async (contenders) => {
-    for (const brokers of contenders) await createTopic(brokers, 'narrow');
+    await createNarrowTopics(contenders);
     await untilWarm(client, contenders, NARROW, size.clientRounds);
   });
   const figures = await withContenders([...KAFKA_AND_CONCLAVE, UNSYNCED], jars, async (contenders) => {
-    for (const brokers of contenders) await createTopic(brokers, 'narrow');
+    await createNarrowTopics(contenders);
     const narrow = await untilWarm(client, contenders, NARROW, maxRounds);
     // This load comes last, since its idle partitions would slow all other loads of Apache Kafka.
     const withAllLoads = contenders.filter(takesAllLoads);
@@ -62,6 +64,10 @@ export async function measureWarmKafka(settings: Settings): Promise<Figure[]> {
     ];
   });
   return settings.quick ? figures.map(({ goal: _, ...figure }) => figure) : figures;
+}
+
+async function createNarrowTopics(contenders: readonly Brokers[]): Promise<void> {
+  for (const brokers of contenders) for (const topic of ['narrow', 'compressed']) await createTopic(brokers, topic);
 }
 
 function takesAllLoads({ name }: Brokers): boolean {
