@@ -18,7 +18,9 @@ import { withDataDir } from '../../support/storage/data-dirs.ts';
 const test = suite('timers across kills');
 const withEtcd = onEtcd(test, 'timers across kills on etcd', { size: 1 });
 const PROGRAM = fileURLToPath(new URL('../../support/storage/ringing-process.ts', import.meta.url));
-const KILLS = isInFull ? 200 : 3;
+/** Each series has a new log. No killed process lives to save a snapshot, so each start replays all earlier runs. */
+const SERIES = isInFull ? 10 : 1;
+const KILLS = isInFull ? 20 : 3;
 const DEADLINES = 8 * KILLS;
 const OFF = { stateMachine: alarmsModule('?version=1'), timers: false, proposalTimeoutMs: 60_000 };
 
@@ -61,12 +63,14 @@ async function killRepeatedly(options: object, open: () => Promise<Cluster | Con
   );
 }
 
-test('in a data folder, no deadline runs twice or is missed', () =>
-  withDataDir((dataDir) => killRepeatedly({ dataDir }, () => startCluster({ ...OFF, dataDir }))));
+for (let series = 1; series <= SERIES; series += 1) {
+  test(`in a data folder, no deadline runs twice or is missed (series ${series})`, () =>
+    withDataDir((dataDir) => killRepeatedly({ dataDir }, () => startCluster({ ...OFF, dataDir }))));
 
-withEtcd('on etcd, no deadline runs twice or is missed', (etcd) => {
-  const options = optionsAt(etcd, 0, { prefix: '/kills', controllerTimeoutMs: 200 });
-  return killRepeatedly(options, () => connectStateMachine({ ...options, ...OFF }));
-});
+  withEtcd(`on etcd, no deadline runs twice or is missed (series ${series})`, (etcd) => {
+    const options = optionsAt(etcd, 0, { prefix: `/kills-${series}`, controllerTimeoutMs: 200 });
+    return killRepeatedly(options, () => connectStateMachine({ ...options, ...OFF }));
+  });
+}
 
 test.run();
