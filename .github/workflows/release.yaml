@@ -1,5 +1,5 @@
 # Tests, and writes the packages of every platform. Started by hand, it then publishes them or makes a dry run.
-# A pushed tag such as v4.0.0 only attaches them to a draft of a release. See src/build/README.md.
+# A pushed tag such as v4.1.0 only attaches them to a draft of a release. See src/build/README.md.
 name: release
 on:
   workflow_dispatch:

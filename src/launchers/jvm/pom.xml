@@ -2,7 +2,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>test.conclave</groupId>
   <artifactId>conclave-junit</artifactId>
-  <version>4.0.0</version>
+  <version>4.1.0</version>
   <name>Conclave for JUnit</name>
   <description>A Kafka cluster for JUnit 5 and Spring Boot, without Docker.</description>
   <properties>

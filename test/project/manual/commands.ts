@@ -83,7 +83,8 @@ function describeCommand({ name, flags }: Verb, shared: readonly string[], first
   const repeated = Array.from(byFirstUse, ([first, same]) => `\`${same.join('`, `')}\` as \`${first}\` does`);
   const taken = [...(flags.includes(WATCH) ? [`\`${WATCH}\``] : []), ...repeated].join('; ');
   const line = `**\`${words}\`**: ${escaped(meaning)}.${taken === '' ? '' : ` Takes ${taken}.`}`;
-  return own.length === 0 ? line : `${line}\n\n${flagTable(help, own)}`;
+  if (own.length > 1) return `${line}\n\n${flagTable(help, own)}`;
+  return [line, ...own.map((flag) => `${rowOf(help, flag).join(': ')}.`)].join(' ');
 }
 
 function flagTable(help: string, flags: readonly string[]): string {

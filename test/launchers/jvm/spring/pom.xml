@@ -25,7 +25,7 @@
     <dependency>
       <groupId>test.conclave</groupId>
       <artifactId>conclave-junit</artifactId>
-      <version>4.0.0</version>
+      <version>4.1.0</version>
       <scope>system</scope>
       <systemPath>${jar}</systemPath>
     </dependency>
@@ -61,7 +61,7 @@
     <dependency>
       <groupId>test.conclave</groupId>
       <artifactId>conclave-embedded-kafka</artifactId>
-      <version>4.0.0</version>
+      <version>4.1.0</version>
       <scope>system</scope>
       <systemPath>${embedded}</systemPath>
     </dependency>

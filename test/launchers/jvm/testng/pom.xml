@@ -12,7 +12,7 @@
     <dependency>
       <groupId>test.conclave</groupId>
       <artifactId>conclave-junit</artifactId>
-      <version>4.0.0</version>
+      <version>4.1.0</version>
       <scope>system</scope>
       <systemPath>${jar}</systemPath>
     </dependency>

@@ -25,12 +25,10 @@ export const PAGE_NOTES: Readonly<Record<string, Readonly<Record<string, Note>>>
       before: 'git init -q && git add *.ts && git -c user.name=a -c user.email=a@example.com commit -qm Start',
     },
     'npx conclave bench ops --only mix --checkout': { before: 'ln -s "$REPOSITORY" ../before' },
-    'conclave bench\n': { cannotRun: 'It takes 20 minutes, and its exit code depends on the speed of the machine.' },
   },
   'src/docs/guides/between-tests.md': { 'conclave baseline': { before: `${CLUSTER}; ${GROUP}` } },
   'src/docs/guides/drill-example.md': {
     'conclave drill -- node': { exitCode: 1 },
-    'conclave drill --only leader-moved': { exitCode: 1 },
   },
   'src/docs/guides/drills-in-ci.md': {
     'conclave drill --all': { before: 'cp "$REPOSITORY/test/recipes/drill/drill.txt" .' },
