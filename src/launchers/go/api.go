@@ -269,6 +269,10 @@ type Message struct {
 	DecodedKey string `json:"decodedKey"`
 	// With 'schema': why the value was not decoded.
 	Undecodable string `json:"undecodable"`
+	// With 'schema': AVRO, PROTOBUF or JSON, for a decoded value.
+	SchemaType string `json:"schemaType"`
+	// The same for a decoded key.
+	KeySchemaType string `json:"keySchemaType"`
 }
 
 // PartitionOffsets is a result of a call.

@@ -10,6 +10,8 @@ export interface WholeMessage extends Pick<TopicMessage, 'partition' | 'offset' 
   readonly rawHeaders: Readonly<Record<string, (string | null)[]>>;
   readonly decodedKey?: string;
   readonly undecodable?: string;
+  readonly schemaType?: string;
+  readonly keySchemaType?: string;
 }
 
 /** For a message that was read as bytes, or with its schema. */
@@ -32,6 +34,8 @@ export function wholeMessage(message: TopicMessage<unknown>): WholeMessage {
     ),
     ...(keySchema && { decodedKey: shownJson(keySchema, message.decodedKey, message.rawKey ?? key) }),
     ...(undecodable !== undefined && { undecodable }),
+    ...(schema && { schemaType: schema.type }),
+    ...(keySchema && { keySchemaType: keySchema.type }),
   };
 }
 

@@ -97,6 +97,26 @@ test('messages have the forms of the library, also if they need several requests
   assert.match(await refusalOf(cluster.call('POST /v1/clear', { quietMs: () => 1 })), /quietMs cannot be sent/);
 });
 
+test('a decoded number past 2^53 has the type that the library gives it, whatever its digits', async () => {
+  const { cluster } = container;
+  const nanoseconds = 1_799_544_477_950_000_000n;
+  const cases = [
+    ['AVRO', '{"type":"array","items":"long"}', [nanoseconds, 2n ** 53n, 7]],
+    ['AVRO', '{"type":"array","items":"double"}', [2 ** 60, -1e18, 1e300, 7]],
+    ['PROTOBUF', 'syntax = "proto3"; message M { int64 at = 1; double sum = 2; }', { at: nanoseconds, sum: 2 ** 60 }],
+    ['JSON', '{}', [Number(nanoseconds), nanoseconds + 1n]],
+  ] as const;
+  for (const [at, [schemaType, schema, value]] of cases.entries()) {
+    const name = `large-${at}`;
+    await cluster.registerSchema(name, schema, { schemaType });
+    await cluster.topic(name).send({ key: value, value }, { subject: name, keySubject: name });
+    for (const reader of [cluster, cluster.inProcess]) {
+      const [read] = await reader.topic(name).messages({ as: 'schema' });
+      assert.equal([read?.decodedKey, read?.value], [value, value]);
+    }
+  }
+});
+
 if (isInFull)
   test('kafkajs subscribes to a missing topic where the container would have ZooKeeper, and fails with KRaft', async () => {
     const subscribeAt = (started: StartedKafkaContainer): Promise<void> => {

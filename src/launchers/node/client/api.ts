@@ -245,6 +245,10 @@ export interface Message {
   decodedKey?: string;
   /** With 'schema': why the value was not decoded. */
   undecodable?: string;
+  /** With 'schema': AVRO, PROTOBUF or JSON, for a decoded value. */
+  schemaType?: string;
+  /** The same for a decoded key. */
+  keySchemaType?: string;
 }
 
 export interface PartitionOffsets {

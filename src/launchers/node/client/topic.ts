@@ -8,7 +8,7 @@ import {
   type NewMessage,
   type TopicMessage,
 } from '../../../cluster/kafka/helpers/topic-messages.ts';
-import { decodedJson, parseExactJson } from '../../../base/text/exact-json.ts';
+import { decodedJson, parseShownJson } from '../../../base/text/exact-json.ts';
 import {
   TopicCalls,
   type Message,
@@ -101,7 +101,7 @@ function* partsOf(messages: readonly object[]): Generator<object[]> {
 }
 
 function decode(message: Message, topic: string, as: NonNullable<MessageOptions['as']>): TopicMessage<unknown> {
-  const { partition, offset, timestamp, decodedKey, undecodable } = message;
+  const { partition, offset, timestamp, decodedKey, undecodable, schemaType, keySchemaType } = message;
   const headers = Object.entries(message.rawHeaders).flatMap(([name, values]) =>
     values.map((value): [string, Uint8Array | null] => [name, bytesOf(value)]),
   );
@@ -111,8 +111,8 @@ function decode(message: Message, topic: string, as: NonNullable<MessageOptions[
   return {
     ...shownMessage(read, 'bytes'),
     ...(value !== null && { rawValue: value }),
-    ...(undecodable === undefined ? { value: parseExactJson(message.value ?? 'null') } : { undecodable }),
-    ...(decodedKey !== undefined && { decodedKey: parseExactJson(decodedKey) }),
+    ...(undecodable === undefined ? { value: parseShownJson(schemaType, message.value ?? 'null') } : { undecodable }),
+    ...(decodedKey !== undefined && { decodedKey: parseShownJson(keySchemaType, decodedKey) }),
   };
 }
 

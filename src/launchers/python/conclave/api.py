@@ -275,6 +275,10 @@ class Message:
     """With 'schema': the JSON of a key that names one."""
     undecodable: str | None
     """With 'schema': why the value was not decoded."""
+    schema_type: str | None
+    """With 'schema': AVRO, PROTOBUF or JSON, for a decoded value."""
+    key_schema_type: str | None
+    """The same for a decoded key."""
 
 
 @dataclass(frozen=True)

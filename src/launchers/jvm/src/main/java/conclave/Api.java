@@ -130,8 +130,10 @@ public final class Api {
    * @param rawHeaders All values of each.
    * @param decodedKey With 'schema': the JSON of a key that names one.
    * @param undecodable With 'schema': why the value was not decoded.
+   * @param schemaType With 'schema': AVRO, PROTOBUF or JSON, for a decoded value.
+   * @param keySchemaType The same for a decoded key.
    */
-  public record Message(int partition, long offset, long timestamp, String key, String value, Map<String, String> headers, byte[] rawKey, byte[] rawValue, Map<String, List<byte[]>> rawHeaders, String decodedKey, String undecodable) {}
+  public record Message(int partition, long offset, long timestamp, String key, String value, Map<String, String> headers, byte[] rawKey, byte[] rawValue, Map<String, List<byte[]>> rawHeaders, String decodedKey, String undecodable, String schemaType, String keySchemaType) {}
 
   /**
    * A result of a call.
