@@ -74,12 +74,13 @@ const askToUpgrade: Work = async (remote, _print, takeOver) => {
 
 const askToTry: Work = async (remote, _print, takeOver) => {
   const { warnings = [], ...change } = await showWarnings(remote.postSlow('/upgrade/dry-run'), takeOver);
-  const { from, to, changesFormat } = change;
+  const { from, to, changesFormat, recordsCommands } = change;
   const outcome = warnings.length === 0 ? 'passed' : `gave ${counted(warnings.length, 'warning')}`;
   const lines = [
     from === to
       ? `the prefix of ${remote.url} already has version ${to}`
       : `the trials of version ${to} ${outcome}; the prefix of ${remote.url} still has version ${from}`,
+    ...(recordsCommands ? ['the upgrade would record the commands and timers of that version'] : []),
     ...(changesFormat ? [`the upgrade would switch it to ${NEWER_FORMAT}`] : []),
   ];
   return {
@@ -104,8 +105,9 @@ async function showWarnings(request: Promise<unknown>, takeOver: () => Terminal)
   }
 }
 
-function describePrefix(url: string, { from, to, changesFormat }: UpgradeResponse): string {
-  const version = from === to ? `already has version ${to}` : `now has version ${to}; it had version ${from}`;
+function describePrefix(url: string, { from, to, changesFormat, recordsCommands }: UpgradeResponse): string {
+  const kept = recordsCommands ? 'has now recorded the commands and timers of' : 'already has';
+  const version = from === to ? `${kept} version ${to}` : `now has version ${to}; it had version ${from}`;
   if (changesFormat) return `the prefix of ${url} ${version}; it is now in ${NEWER_FORMAT}`;
-  return `the prefix of ${url} ${version}${from === to ? '; for a later one, first restart that process with its code' : ''}`;
+  return `the prefix of ${url} ${version}${from === to && !recordsCommands ? '; for a later one, first restart that process with its code' : ''}`;
 }

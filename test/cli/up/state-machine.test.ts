@@ -14,6 +14,7 @@ import { connectStateMachine } from '../../../src/index.ts';
 import { runCommand, startUp as up, type CommandResult } from '../../support/cli/command.ts';
 import { runInProcess } from '../../support/cli/in-process.ts';
 import { eventually } from '../../support/deadline.ts';
+import alarms, { alarmsModule } from '../../support/machines/alarms-machine.ts';
 import slow from '../../support/machines/slow-machine.ts';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.ts';
 import { repositoryRoot } from '../../support/project/repository.ts';
@@ -22,6 +23,7 @@ import { SEATS_MODULE } from '../../support/machines/seats-machine.ts';
 import { moduleOf, v1, type v2 } from '../../support/machines/till.ts';
 import { putInEtcd } from '../../support/etcd/etcd-gateway.ts';
 import { storedKeys } from '../../support/machines/stored-bank.ts';
+import { warningsOf } from '../../support/warnings.ts';
 
 const test = suite('up --state-machine');
 const withEtcd = onEtcd(test, 'a state machine of the command on etcd', { size: 1 });
@@ -399,6 +401,24 @@ withEtcd(
     assert.match(`${exitCode} ${stderr}`, /^2 .*--dry-run needs --url/);
   },
 );
+
+withEtcd('upgrade says so if it only records the commands and timers of the version', async ({ endpoints }) => {
+  const options = { engine: 'etcd', endpoints, prefix: '/recorded' } as const;
+  await using older = await connectStateMachine({ ...options, stateMachine: alarmsModule('?timers=') });
+  await older.client(alarms).set('ring', Number.MAX_SAFE_INTEGER);
+  await older.close();
+  const stateMachine = alarmsModule('?version=1');
+  const { default: definition } = (await import(stateMachine.href)) as { default: typeof alarms };
+  await warningsOf(async () => {
+    await using runner = await connectStateMachine({ ...options, stateMachine });
+    await withService({ name: 'alarms', definition, runner }, {}, async ({ url }) => {
+      const upgrade = async (...more: string[]) => (await inProcess('upgrade', '--url', url, ...more)).stdout;
+      assert.match(await upgrade('--dry-run'), 'the upgrade would record the commands and timers');
+      assert.match(await upgrade(), 'has now recorded the commands and timers of version 1');
+      assert.match(await upgrade(), 'already has version 1; for a later one');
+    });
+  });
+});
 
 withEtcd('upgrade runs no module itself, and ignores CONCLAVE_URL', async ({ endpoints }) => {
   await (
