@@ -211,6 +211,10 @@ function hasDefinition(options: SimulateOptions | SimulateDefinitionOptions): op
 function checkOptions(options: SimulateOptions | SimulateDefinitionOptions): void {
   refuseUnknown(options, NAMES, 'option');
   const { seeds, from, nodes, compareSnapshots = true } = options as SimulateOptions;
+  if ((options.stateMachine as unknown) instanceof URL)
+    throw invalid(
+      "simulate() runs in this thread, so pass the module's default export as stateMachine, and not its URL.",
+    );
   checkFunction('stateMachine', options.stateMachine, "creates a state machine, such as its module's default export");
   checkDefinitionOptions(options as SimulateDefinitionOptions);
   checkStableQueries(options as SimulateDefinitionOptions);

@@ -94,8 +94,9 @@ for (const mistake of [
   });
 
 test('the error for an option that is no function names the option', () => {
-  for (const stateMachine of [new URL(import.meta.url), createTotal(), undefined])
+  for (const stateMachine of [createTotal(), undefined])
     assert.throws(() => failureWith({ stateMachine }), /stateMachine must be a function that/);
+  assert.throws(() => failureWith({ stateMachine: new URL(import.meta.url) }), /default export.*not its URL/);
   assert.throws(() => failureWith({ operations: undefined }), /operations must be a function that/);
 });
 
