@@ -5,6 +5,7 @@
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { parseShownJson } from '../../../src/base/text/exact-json.ts';
 import { Fixture } from '../../../src/launchers/node/fixture.ts';
 import { KafkaContainer, StartedKafkaContainer } from '../../../src/launchers/node/testcontainers.ts';
 import { findFreePorts } from '../../../bench/peers/free-ports.ts';
@@ -115,6 +116,11 @@ test('a decoded number past 2^53 has the type that the library gives it, whateve
       assert.equal([read?.decodedKey, read?.value], [value, value]);
     }
   }
+  const mixed = { key: [nanoseconds], value: [Number(nanoseconds)] };
+  await cluster.topic('mixed').send(mixed, { keySubject: 'large-0', subject: 'large-3' });
+  const [read] = await cluster.topic('mixed').messages({ as: 'schema' });
+  assert.equal({ key: read?.decodedKey, value: read?.value }, mixed);
+  assert.is(parseShownJson(undefined, String(2 ** 60)), 2 ** 60, 'a double from a cluster that names no type');
 });
 
 if (isInFull)
