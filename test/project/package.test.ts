@@ -31,7 +31,7 @@ const readSources = [
 
 /** The pages of the manual beside the code, with their pictures, the recipes, and the sources of the Go module. */
 const isManual = (path: string): boolean =>
-  /^(src|actors|bench|test)\/.*\.(md|svg|png)$|^src\/launchers\/go\/|^bench\/examples\/|^test\/recipes\/([\w.-]+\.js$|\w+\/)/.test(
+  /^(src|actors|bench|test)\/.*\.(md|svg|png)$|^src\/launchers\/go\/|^bench\/examples\/|^test\/recipes\/([\w.-]+\.js$|[\w-]+\/)/.test(
     path,
   );
 
