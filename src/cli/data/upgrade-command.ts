@@ -109,5 +109,5 @@ function describePrefix(url: string, { from, to, changesFormat, recordsCommands 
   const kept = recordsCommands ? 'has now recorded the commands and timers of' : 'already has';
   const version = from === to ? `${kept} version ${to}` : `now has version ${to}; it had version ${from}`;
   if (changesFormat) return `the prefix of ${url} ${version}; it is now in ${NEWER_FORMAT}`;
-  return `the prefix of ${url} ${version}${from === to && !recordsCommands ? '; for a later one, first restart that process with its code' : ''}`;
+  return `the prefix of ${url} ${version}${from === to ? '; for a later one, first restart that process with its code' : ''}`;
 }
