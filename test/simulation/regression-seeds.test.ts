@@ -77,6 +77,14 @@ const REGRESSIONS: readonly Regression[] = [
     text: 'if (raisesEpoch)',
     replacement: 'if (true)',
   },
+  {
+    name: 'a leader whose running sum differs still sends the snapshot from before its first missed hash',
+    seed: 4633,
+    check: 'liveness',
+    file: 'consensus/node/store-checks',
+    text: 'if (this.#isFoundByVerify) return;',
+    replacement: "if (this.difference?.kind === 'state') return;",
+  },
 ];
 
 const test = suite('regression seeds');
