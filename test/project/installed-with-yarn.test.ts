@@ -26,6 +26,8 @@ test('bench ops prints its table, and the thread of a broker can load its verifi
       enableImmutableInstalls: false,
       enableScripts: false,
       enableTelemetry: false,
+      // Yarn refuses a release for its first day, so the result would depend on the date.
+      npmMinimalAgeGate: 0,
       globalFolder: join(folder, 'global'),
     };
     writeFileSync(join(folder, '.yarnrc.yml'), JSON.stringify(settings));
