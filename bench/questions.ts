@@ -15,7 +15,7 @@ import { measureBrokerFailover } from './kafka/failover.ts';
 import { measureFreshStart } from './kafka/fresh-start.ts';
 import { measureKafka } from './kafka/question.ts';
 import { measureKafkaRanges } from './kafka/ranges.ts';
-import { measureWarmKafka } from './kafka/warm.ts';
+import { measureWarmKafka, measureWarmProducing } from './kafka/warm.ts';
 import { measureNodes } from './nodes.ts';
 import { measureOpenLoop } from './open-loop.ts';
 import { measureOperations } from './operations.ts';
@@ -92,6 +92,14 @@ export const questions: readonly Question[] = [
     quickSeconds: null,
     partOf: 'kafka',
     uses: ['charts', 'kafkaJars', 'warmRounds'],
+  },
+  {
+    name: 'kafka-produce',
+    measure: measureWarmProducing,
+    seconds: 200,
+    quickSeconds: null,
+    partOf: 'kafka',
+    uses: ['kafkaJars', 'warmRounds'],
   },
   { name: 'kafka', measure: measureKafka, seconds: 355, quickSeconds: null, uses: ['kafkaJars'] },
   {

@@ -83,7 +83,11 @@ export function parseSettings(
     .option('--charts <folder>', 'draw SVG charts into this folder')
     .option('--kafka-jars <folder>', 'the jars of Apache Kafka, for the questions that compare with it')
     .option('--checkout <folder>', "a built checkout of another commit, for 'kafka-start' to compare with")
-    .option('--warm-rounds <count>', "end 'kafka-warm' after this many rounds, instead of at most 12", parseRounds)
+    .option(
+      '--warm-rounds <count>',
+      "end 'kafka-warm' and 'kafka-produce' after this many rounds, instead of at most 12",
+      parseRounds,
+    )
     .addHelpText('after', help(questions));
   const options = parseCommand(command, words, print)?.opts<ParsedOptions>();
   if (options === undefined) return undefined;

@@ -16,7 +16,7 @@ const MB_A_MESSAGE = 1_024 / 1e6;
 export interface Load {
   readonly work: string;
   readonly method: Method;
-  readonly topic: 'bulk' | 'compressed' | 'narrow' | 'wide';
+  readonly topic: 'bulk' | 'narrow' | 'wide';
   /** The goal, as a multiple of a warm Apache Kafka on disk. */
   readonly goal: number;
 }

@@ -29,12 +29,15 @@ const NARROW: readonly Load[] = [
   { work: 'produce 1 KiB', method: 'produce', topic: 'bulk', goal: 1.2 },
   { work: 'consume 1 KiB', method: 'consume', topic: 'bulk', goal: 0.5 },
   { work: 'consume 1 KiB through a share group', method: 'share', topic: 'bulk', goal: 1 },
-  { work: 'produce JSON with lz4', method: 'produceLz4', topic: 'compressed', goal: 0.8 },
-  { work: 'produce JSON with zstd', method: 'produceZstd', topic: 'compressed', goal: 0.7 },
   { work: 'one message in flight', method: 'sendOne', topic: 'narrow', goal: 1.3 },
   { work: 'producer to consumer, 3 partitions', method: 'passOn', topic: 'narrow', goal: 1.2 },
   { work: 'offset commits', method: 'commit', topic: 'narrow', goal: 0.6 },
   { work: 'transactions', method: 'transact', topic: 'narrow', goal: 3.5 },
+];
+const PRODUCING: readonly Load[] = [
+  { work: 'only produce 1 KiB', method: 'produce', topic: 'narrow', goal: 1 },
+  { work: 'only produce JSON with lz4', method: 'produceLz4', topic: 'narrow', goal: 0.6 },
+  { work: 'only produce JSON with zstd', method: 'produceZstd', topic: 'narrow', goal: 0.6 },
 ];
 const WIDE: Load = { work: 'producer to consumer, 600 partitions', method: 'passOn', topic: 'wide', goal: 1.5 };
 
@@ -46,11 +49,11 @@ export async function measureWarmKafka(settings: Settings): Promise<Figure[]> {
   using client = startJavaClient(jars, size);
   // The client has a JVM too. Its own warming would count against the first contender.
   await withContenders(['Conclave in memory'], null, async (contenders) => {
-    await createNarrowTopics(contenders);
+    for (const brokers of contenders) await createTopic(brokers, 'narrow');
     await untilWarm(client, contenders, NARROW, size.clientRounds);
   });
   const figures = await withContenders([...KAFKA_AND_CONCLAVE, UNSYNCED], jars, async (contenders) => {
-    await createNarrowTopics(contenders);
+    for (const brokers of contenders) await createTopic(brokers, 'narrow');
     const narrow = await untilWarm(client, contenders, NARROW, maxRounds);
     // This load comes last, since its idle partitions would slow all other loads of Apache Kafka.
     const withAllLoads = contenders.filter(takesAllLoads);
@@ -66,8 +69,24 @@ export async function measureWarmKafka(settings: Settings): Promise<Figure[]> {
   return settings.quick ? figures.map(({ goal: _, ...figure }) => figure) : figures;
 }
 
-async function createNarrowTopics(contenders: readonly Brokers[]): Promise<void> {
-  for (const brokers of contenders) for (const topic of ['narrow', 'compressed']) await createTopic(brokers, topic);
+/** Alone, and into a topic that stays. Between the other loads, Apache Kafka's rate does not level off. */
+export async function measureWarmProducing(settings: Settings): Promise<Figure[]> {
+  const jars = jarsOf(settings);
+  if (jars === null) return [notInstalled('a warm Apache Kafka', HOW_TO_GET_KAFKA)];
+  const size = settings.quick ? QUICK : FULL;
+  using client = startJavaClient(jars, size);
+  const produce = (rounds: number) => async (contenders: readonly Brokers[]) => {
+    for (const brokers of contenders) await createTopic(brokers, 'narrow');
+    return untilWarm(client, contenders, PRODUCING, rounds);
+  };
+  await withContenders(['Conclave on disk'], null, produce(size.clientRounds));
+  const rounds = settings.warmRounds ?? size.maxRounds;
+  const measured = await withContenders(['Apache Kafka', 'Conclave on disk'], jars, produce(rounds));
+  const figures = [...measured.flatMap(figuresOfLoad), ...warmingFigures(measured)];
+  // The charts are those of `measureWarmKafka`.
+  return figures.map(({ bar: _bar, line: _line, goal, ...figure }) =>
+    settings.quick ? figure : { ...figure, ...(goal && { goal }) },
+  );
 }
 
 function takesAllLoads({ name }: Brokers): boolean {

@@ -73,8 +73,22 @@ test('in the charts, a loss points left, a win right, and the goal stands at its
 test("the warm loads run alone, or once as a part of 'kafka' unless the run is quick", () => {
   const asked = (only: string[], quick = false): string[] => questionsFor({ only, quick }).map(({ name }) => name);
   assert.equal(asked(['kafka-warm']), ['kafka-warm']);
-  assert.equal(asked(['kafka']), ['kafka-cycle', 'kafka-warm', 'kafka', 'kafka-start', 'kafka-failover']);
-  assert.equal(asked(['kafka', 'kafka-warm']), ['kafka-cycle', 'kafka-warm', 'kafka', 'kafka-start', 'kafka-failover']);
+  assert.equal(asked(['kafka']), [
+    'kafka-cycle',
+    'kafka-warm',
+    'kafka-produce',
+    'kafka',
+    'kafka-start',
+    'kafka-failover',
+  ]);
+  assert.equal(asked(['kafka', 'kafka-warm']), [
+    'kafka-cycle',
+    'kafka-warm',
+    'kafka-produce',
+    'kafka',
+    'kafka-start',
+    'kafka-failover',
+  ]);
   assert.equal(asked(['kafka'], true), ['kafka']);
 });
 
