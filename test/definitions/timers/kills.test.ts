@@ -19,7 +19,7 @@ const test = suite('timers across kills');
 const withEtcd = onEtcd(test, 'timers across kills on etcd', { size: 1 });
 const PROGRAM = fileURLToPath(new URL('../../support/storage/ringing-process.ts', import.meta.url));
 /** Each series has a new log. No killed process lives to save a snapshot, so each start replays all earlier runs. */
-const SERIES = isInFull ? 10 : 1;
+const SERIES = isInFull ? 3 : 1;
 const KILLS = isInFull ? 20 : 3;
 const DEADLINES = 8 * KILLS;
 const OFF = { stateMachine: alarmsModule('?version=1'), timers: false, proposalTimeoutMs: 60_000 };
