@@ -88,12 +88,22 @@ inBrowser('a delay can go to one direction and then to both, and a removed node 
   }),
 );
 
+const PREFERS_3 = { preferredLeaders: [3], regions: [[1, 2, 3]], linkDelayMs: 20 };
+
 inBrowser('a transfer that will be undone says so, and a new node joins the only region', () =>
-  onBank({ preferredLeaders: [3], regions: [[1, 2, 3]], linkDelayMs: 20 }, '#/cluster', async (page, cluster) => {
-    await press(page, 'Make node 1 the leader');
-    await page.getByText('A transfer to node 1 will be undone').waitFor();
-    await page.getByText('node 1 leads in term').first().waitFor();
-    await page.getByText('A transfer to node 1 will be undone').waitFor({ state: 'detached' });
+  onBank({ ...PREFERS_3, electionTimeoutMs: 2_000 }, '#/cluster', async (page, cluster) => {
+    // While node 3 is cut off, the transfer stays, and so does its note.
+    await cluster.partition([[1, 2], [3]]);
+    const readLeader = async () => (await cluster.status()).leader;
+    await eventually(async () => [1, 2].includes((await readLeader()) ?? 0), 'a leader in the majority');
+    const [leader, target] = (await readLeader()) === 1 ? [1, 2] : [2, 1];
+    await page.locator('#leader').getByText(`node ${leader}`).waitFor();
+    await press(page, `Make node ${target} the leader`);
+    const note = page.getByText(`A transfer to node ${target} will be undone`);
+    await page.getByText(`node ${target} leads in term`).first().waitFor();
+    await note.waitFor();
+    await cluster.heal();
+    await note.waitFor({ state: 'detached' });
     await press(page, 'Add a node');
     await page.getByText('until the cluster stops').waitFor();
     await press(page, 'Add');
