@@ -34,7 +34,8 @@ function followRecipe(cluster: Cluster, served: Subject, write: (page: Page) => 
       const isRepair = (row: string): boolean => row.startsWith(`node ${id} discards`);
       await eventually(async () => (await readAllRows(page)).some(isRepair), 'the repair');
       const rows = await readAllRows(page);
-      const steps = [/^2 links are cut/, /appendEntries.*dropped/, /is leader/, /^2 links are healed/, /discards/];
+      // The two links share a row only if no message comes between their changes.
+      const steps = [/(is|are) cut/, /appendEntries.*dropped/, /is leader/, /(is|are) healed/, /discards/];
       const positions = steps.map((step) => rows.findIndex((row) => step.test(row)));
       const isInOrder = positions.every((position, at) => position > (positions[at - 1] ?? -1));
       assert.ok(isInOrder, rows.join('\n'));
