@@ -2,8 +2,8 @@
  * The host's view of the membership: the last reported configuration, the connected links, and whether there is a
  * majority. This file changes nothing; `membership.ts` does.
  */
-import { sameConfiguration } from '../../consensus/raft/configuration.ts';
-import type { Configuration } from '../../consensus/raft/messages.ts';
+import { includesMember, sameConfiguration } from '../../consensus/raft/configuration.ts';
+import type { Configuration, Member } from '../../consensus/raft/messages.ts';
 import type { NodeHost } from './node-host.ts';
 
 export const NO_MEMBERS: Configuration = { voters: [], learners: [] };
@@ -15,6 +15,8 @@ export class MembershipView {
   readonly #reported = new Map<number, Configuration>();
   /** Connected links as reported by the nodes at both ends: "node-peer". */
   readonly #connected = new Set<string>();
+  /** The voters that are removed, although `#configuration` may still have them. */
+  #removed: readonly Member[] = [];
 
   constructor(nodes: ReadonlyMap<number, NodeHost>) {
     this.#nodes = nodes;
@@ -39,6 +41,12 @@ export class MembershipView {
     if (reported === undefined || sameConfiguration(reported, this.#configuration)) return false;
     this.#configuration = reported;
     return true;
+  }
+
+  /** The leader's response to a removal can overtake its report of the new configuration. */
+  noteRemoved(id: number): void {
+    const { voters } = this.#configuration;
+    this.#removed = voters.filter((voter) => voter.id === id || includesMember(this.#removed, voter));
   }
 
   connect(id: number, peer: number, connected: boolean): void {
@@ -86,7 +94,7 @@ export class MembershipView {
   }
 
   #isMajority(holds: (id: number, incarnation: string) => boolean): boolean {
-    const { voters } = this.#configuration;
+    const voters = this.#configuration.voters.filter((voter) => !includesMember(this.#removed, voter));
     const holding = voters.filter(({ id, incarnation }) => holds(id, incarnation));
     return voters.length === 0 || holding.length * 2 > voters.length;
   }

@@ -20,6 +20,7 @@ import {
   type Deadline,
 } from '../../consensus/client/waiting.ts';
 import type { ClusterActors } from './cluster-actors.ts';
+import type { MembershipView } from './membership-view.ts';
 import type { Divergence } from '../replicas/divergence.ts';
 import type { ClusterStatus } from '../status.ts';
 
@@ -30,6 +31,7 @@ export interface MembershipHost {
   readonly changes: Changes;
   /** The leader's raft-node. Null while there is no leader. */
   leader(): Actor<ClusterActors['raft-node']> | null;
+  readonly membership: Pick<MembershipView, 'noteRemoved'>;
   readonly divergence: Pick<Divergence, 'awaitVerdict' | 'checkSound' | 'has'>;
   /** What is wrong with the nodes and links now. */
   status(withMetadata: false, timeoutMs: 0): Promise<Problems>;
@@ -72,6 +74,7 @@ export async function removeMember(
     const member = [...configuration.learners, ...configuration.voters].find((other) => other.id === id);
     return member === undefined ? 'done' : { kind: 'remove', member };
   });
+  host.membership.noteRemoved(id);
 }
 
 type Step = MembershipChange | 'notCaughtUp' | 'done';
