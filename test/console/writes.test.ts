@@ -156,7 +156,8 @@ inBrowser('a list that is not followed is read again for a new run of the proces
 });
 
 inBrowser('neither a steady load nor a single message brings its deleted topic back', async () => {
-  await create('gone', 2);
+  // With two partitions, the deletion can split a request, whose error then counts the written messages.
+  await create('gone', 1);
   await onPage({ hash: '#/topics/gone', expected }, async (page) => {
     await press(page, 'Write a message');
     // The page must not learn of the deletion before its next write.
