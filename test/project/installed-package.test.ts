@@ -135,7 +135,7 @@ installed('the engine etcd needs no other package, and a missing etcd causes a s
     '--endpoints',
     `http://127.0.0.1:${port}`,
     '--timeout',
-    '2s',
+    '10s',
   ];
   const error = await command(...words).catch((failed: unknown) => failed);
   assert.instance(error, Error);
